@@ -100,7 +100,10 @@ export function admit(node: NodeState, from: PeerId, message: WireMessage, nowMs
   }
 }
 
-/** A peer on another network is not misbehaving, so the validator ignores its messages without blaming it. */
+/**
+ * Admits a `hello` unless it shows that the peer is on another network. Such a peer is not misbehaving, so the
+ * validator ignores the peer's messages without blaming the peer.
+ */
 function admitHello(node: NodeState, from: PeerId, signedGenesis: SignedGenesis | null): Admission {
   const peer = node.peers.get(from);
   if (peer === undefined) return UNKNOWN_PEER;

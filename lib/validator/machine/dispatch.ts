@@ -273,7 +273,8 @@ function onLookedUp(context: Context, { purpose, ids, places: stored }: NodeInpu
       return onChangeLookedUp(context, ids[0] as TxId, purpose.tx, places[0] !== null);
     case "answers":
       // Unlike a client's transaction, an answer (a validator's decryption shares for encrypted transactions) counts as
-      // a duplicate however old its log entry is, because no client resubmits an answer. So skip `withinWindow`.
+      // a duplicate however old its log entry is, because no client resubmits an answer. So do not filter the result by
+      // the deduplication window (`withinWindow`).
       return onAnswersLookedUp(context, ids, places);
     case "block":
       return onRepeatsFound(context, purpose.blockId, ids, places);

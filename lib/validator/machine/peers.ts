@@ -81,7 +81,8 @@ export function onNear(context: Context, peer: PeerId): void {
 
 /**
  * Sends a peer the two messages that open a link: the greeting (a `hello` without a genesis), and the version of this
- * node's wire protocol (`level`). A peer that runs the previous release would otherwise consider this node too old.
+ * node's wire protocol (`level`). Without the `level` message, a peer that runs the previous release would consider
+ * this node too old.
  */
 function introduce(context: Context, to: PeerId): void {
   greet(context, to);
@@ -123,8 +124,8 @@ export function onHello(context: Context, from: PeerId): void {
   updateAbsenceWatch(context.node, context.now.monotonicMs);
   feed(context, { type: "peerUp", peer: from, seat: peer.seat });
   if (peer.isNear) feed(context, { type: "near", peer: from });
-  // P19: announce this node's pending transactions now only if the peer is a validator. Observers are the fallback for
-  // when no validator is connected, and it is too early to tell, because a validator's hello may be on its way. If no
-  // validator connects, the `remind` timer announces the transactions to the observer.
+  // P19: announce this node's pending transactions now only if the peer is a validator. An observer is told of them
+  // only if no validator is connected. This node cannot know that yet, because a validator's hello may be on its way.
+  // If no validator connects, the `remind` timer announces the transactions to the observer.
   if (peer.seat !== null) announceOwn(context, [from]);
 }

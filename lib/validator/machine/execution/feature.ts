@@ -90,8 +90,9 @@ export const EXECUTION: Feature = {
 };
 
 /**
- * Records a progress report from the executor. Returns true if the bridge's committee has changed (`settledFrom`),
- * because the validator may then be able to approve validator set changes again.
+ * Records a progress report from the executor. Returns true if `settledFrom` has changed. That field identifies the
+ * newest validator set whose bridge handover is done, so the validator may then be able to approve validator set
+ * changes again.
  */
 export function onExecuted(
   { execution, joining, seating }: NodeState,

@@ -27,7 +27,7 @@ import { expireReserved, isInStoredWindow, isStale, withinWindow } from "./windo
 
 /**
  * How long submissions wait while the local lane (the mempool's queue for this node's own clients) is full. If no block
- * frees room in this time, the table has stalled.
+ * frees room in this time, the node assumes that the table has stalled, and refuses the waiting submissions.
  */
 const FULL_WAIT_MS = 15_000;
 /**
@@ -235,9 +235,9 @@ export const isChangePending = ({ admission, pool }: NodeState, id: TxId | null)
   id !== null && (admission.changes.has(id) || pooledTx(pool, id) !== undefined);
 
 /**
- * Adds this node's own validator set change to the mempool, unless the lookup has found the transaction final. It may
- * be final already, because any node can put a copy of the change into a block. A final transaction in the mempool
- * would make every proposal of this validator invalid.
+ * Adds this node's own validator set change to the mempool, unless the lookup has found the transaction final. The
+ * transaction may be final already, because any node can put a copy of the change into a block. A final transaction in
+ * the mempool would make every proposal of this validator invalid.
  *
  * A change bypasses the admission queue, and is accepted even if the log is too full for other transactions (P29).
  */

@@ -95,7 +95,7 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
       const candidate = candidateOf(node, from, id, tx);
       if (candidate !== null && isNew && answers.length < ANSWERS_PER_MESSAGE_MAX) answers.push(candidate);
     } else if (isCopy && mayFollow(node.pool, from, lane, arrival)) {
-      // The transaction is known to be pending, so it needs no lookup.
+      // The mempool already has this transaction, so the transaction is not final and needs no store lookup.
       offer(node.pool, node.mempool.early, from, lane, arrival);
     } else if (isCopy || (isNew && (isAllowed || isNewChange(context, from, id, tx, pendingAt)))) {
       txs.push(tx);
@@ -207,7 +207,8 @@ export function onDelivered(
     if (final.has(id) && signer === undefined && !isTooOld)
       offerFinal(node.pool, node.mempool.early, from, lane, arrival);
     if (final.has(id)) continue;
-    // While the store was being queried, a proposal that contains this transaction may have arrived.
+    // Add the transaction to any proposed block that is waiting for it. Such a proposal may have arrived while the
+    // store was being queried.
     if (node.mempool.wants.byId.get(id)?.needed && got(node.mempool.wants, id)) supplyBody(context, id, tx);
     if (signer !== undefined || isTooOld || (!isAllowed && isChangePooled(node, tx))) continue;
     // P40: check the namespace again, because an amendment may have enabled sealed transactions during the lookup.
@@ -259,7 +260,8 @@ const GAP_RATE = { burst: 16, perSecond: 4 } as const;
 /**
  * Requests the gaps from a peer. A gap is a predecessor that the mempool has from other peers, but that this peer must
  * deliver too before its buffered (held) transactions can enter the mempool. The request is skipped if every held
- * transaction is already in the mempool or in a proposed block, because they can all become final without it.
+ * transaction is already in the mempool or in a proposed block, because the held transactions can then all become final
+ * without the gaps.
  */
 function requestGaps(context: Context, from: PeerId): void {
   const { pool, peers } = context.node;

@@ -195,13 +195,15 @@ export function onRemind(context: Context): void {
   const to = towardsSeats(context);
   // Resend the submitter proof first, because a peer that has missed the proof ignores the announcement.
   if (late.length > 0) for (const peer of to) proveSubmitter(context, peer);
-  // On each link, the announcement arrives after the transactions, so a peer requests only those that it has lost.
+  // The announcement causes no needless requests. On each link, it arrives after the transactions that were sent
+  // earlier, so a peer requests only the transactions that it has lost.
   announce(context, to, late);
 }
 
 function announce(context: Context, to: readonly PeerId[], ids: readonly TxId[]): void {
   const { node } = context;
-  // Peers ignore the announcements of a node that may not submit, and take only validator set changes from that node.
+  // If this node may not submit, send its validator set changes in full and announce nothing. Peers ignore the
+  // announcements of such a node, and take only validator set changes from it.
   if (!maySubmit(node)) return sendBodies(context, to, pooledAmong(node.pool, ids, isChange));
   for (let at = 0; at < ids.length; at += IDS_PER_MESSAGE_MAX)
     sendTo(context, to, { type: "announce", ids: ids.slice(at, at + IDS_PER_MESSAGE_MAX) });

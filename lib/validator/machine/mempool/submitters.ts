@@ -25,7 +25,7 @@ const LEAVING = reject(
  * P23: how long a node ignores a peer's validator set changes after the peer has delivered a forged change. The node
  * does not report the peer as faulty, because an honest node also forwards transactions that it has not verified, such
  * as those of an observer listed in `submitters`. The pause is shorter than the interval at which the peer resends its
- * pending transactions.
+ * pending transactions, so a valid change that was ignored gets another chance.
  */
 export const FORGED_PAUSE_MS = 2_000;
 

@@ -167,8 +167,9 @@ export function poolChanged(context: Context): void {
  * already be on their way to the peer. The peer gets any remaining transactions from other peers or through sync.
  *
  * S40: an observer gets only the transactions that a proposed or final block lists, unless the observer forwards
- * transactions for this node. This holds even if the observer knows a pending transaction's ID. Each response names a
- * predecessor, so from one ID the observer could fetch all earlier pending transactions.
+ * transactions for this node. This holds even if the observer knows a pending transaction's ID. Each response names the
+ * transaction's predecessor, so an observer that knows one ID could otherwise fetch all earlier pending transactions,
+ * one after another.
  */
 export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): void {
   const { node } = context;

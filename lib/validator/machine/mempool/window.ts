@@ -50,9 +50,10 @@ export function isStale({ table, log, finalized }: NodeState, pendingAt: number)
 }
 
 /**
- * Returns the list of expired IDs to store together with an anchor. The list includes every pending transaction that
- * was submitted to this node, because storing the anchor deletes the stored mempool. {@link expirePending} stores a few
- * of those transactions again afterwards, but the node may crash before that write.
+ * Returns the list of expired IDs to store together with an anchor (the recent final block to which the node jumps).
+ * The list includes every pending transaction that was submitted to this node, because storing the anchor deletes the
+ * stored mempool. {@link expirePending} stores a few of those transactions again afterwards, but the node may crash
+ * before that write.
  */
 export const expiredAtAnchor = ({ pool, mempool }: NodeState): TxId[] =>
   [...new Set([...mempool.expired, ...(pool.lanes.get("own")?.queue.keys() ?? [])])].slice(-EXPIRED_MAX);

@@ -19,8 +19,9 @@ export function repeatApproval(context: Context, { id, approvals }: OpenChange, 
 }
 
 /**
- * Submits the change and returns its transaction ID, if the change has q approvals. At least 2q − n of them, the fewest
- * validators that could fork the chain, must be manual (`vouched`) rather than automatic. Otherwise returns null.
+ * Submits the change if it has enough approvals, and returns its transaction ID; otherwise returns null. A change needs
+ * q approvals, of which at least 2q − n must be manual (`vouched`) rather than automatic. 2q − n is the smallest number
+ * of validators that could fork the chain.
  */
 export function submitIfApproved(context: Context, open: OpenChange, saltBytes?: number): TxId | null {
   const { table } = context.node;

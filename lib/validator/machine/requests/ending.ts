@@ -68,9 +68,10 @@ export function endOvertaken(node: NodeState, since: Height): void {
     // but the change to B may yet become final. The correction therefore stays until the validator set changes.
     if (isFulfilled(node, motion)) return corrects.length === 0 || newer.length > 0;
     if (motion.type === "remove") return newer.some(({ seats }) => !hasKey(seats, motion.key));
-    // An amendment of the same parameter ends the motion, but this node has not seen what the newer changes contain. To
-    // be safe, end the motion if the table has ever been amended. Comparing the old and new parameters is not enough,
-    // because some amendments leave them equal, such as one that revokes a key that was not listed.
+    // A final amendment of the same parameter should end the motion. If `seen` is null, this node does not know what
+    // the newer changes contain. To be safe, any newer change then ends the motion if the table has ever been amended.
+    // Comparing the old and new parameters is not enough, because some amendments leave them equal, such as one that
+    // revokes a key that was not listed.
     if (seen === null) return newer.length > 0 && table.isAmended === true;
     if (corrects.includes(changeIdOf(table.networkId, seen))) return false;
     return seen.type === "amend" && sharesSubject(seen.amendment, motion.amendment);

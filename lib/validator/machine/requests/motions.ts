@@ -136,9 +136,9 @@ export function obstacleOf(context: Pick<Context, "node" | "features">, motion: 
 
 /**
  * Submits the approved change if it is this validator's turn, which is when tip height mod n equals its seat. Taking
- * turns means that the log normally gets only one copy of the change. Every seat gets a turn, whether or not it claims
- * to support the motion, because a faulty validator can lie about that. If the change became final without taking
- * effect, it is submitted again.
+ * turns means that the log normally gets only one copy of the change. Every seat gets a turn, not only the seats that
+ * claim to support the motion, because a faulty validator can lie about its support. If the change became final without
+ * taking effect, it is submitted again.
  */
 function submitInTurn(context: Context, open: MotionChange): void {
   const { node } = context;

@@ -134,7 +134,8 @@ function expectsBlocks({ sync, core, joining, catchUp, finalized }: NodeState): 
 /**
  * True if a revival has failed for lack of a block. If a participant has reported a finality vote, the revived table
  * must finalize that vote's block (`Plan.vote`). No round can succeed without the block and its attestation
- * certificate. If either is still missing after the revival's first round, that participant has lied or has left.
+ * certificate. If either is still missing after the revival's first round, the participant that reported the vote has
+ * lied or has left.
  */
 function lacksKeptBlock({ core: { revival, current } }: NodeState): boolean {
   if (revival?.height !== current.height || revival.finalRound === null || current.round <= revival.round) return false;
@@ -332,7 +333,8 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
  * True if this validator may promise the revival plan, which has two conditions:
  * - The plan's round is within the limits described at `ROUNDS_PER_REQUEST`.
  * - If the plan has a finality vote, this validator holds an attestation certificate from that vote's round or a later
- *   one. The table cannot continue without the certificate. An honest voter has it and sends it to its peers.
+ *   one. The table cannot continue without the certificate. If the participant that reported the vote is honest, it has
+ *   the certificate and sends it to its peers.
  */
 function isPossible({ core: { current }, seating, table }: NodeState, { round, vote }: Plan, seats: number): boolean {
   const reach = Math.max(seating.requests.reach, roundInEra(current.round) + ROUNDS_PER_REQUEST);

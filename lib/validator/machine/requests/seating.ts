@@ -86,8 +86,9 @@ export function onAsk(context: Context, from: PeerId | null, message: Extract<Se
   keepAsk(node, { id, change, consent, approvals: new Map(), ...(isQuiet && { isQuiet }) });
   if (!isQuiet) {
     sendTo(context, othersThan(context, from), message);
-    // Leave idle mode (one block a minute), because a newcomer must wait several blocks for its approval. Skip this if
-    // the start of idle mode is already as far away as it can be, because the call sends a Status to every peer.
+    // Leave idle mode (one block a minute), because a newcomer must wait several blocks for its approval. The call
+    // postpones the start of idle mode, and sends a Status to every peer. So skip the call if idle mode is already
+    // postponed as far as possible.
     if (node.core.idleFrom < node.core.current.height + heightsUntilIdle(node.table)) leaveIdleMode(context);
   }
   reportStandIns(context);
@@ -276,7 +277,8 @@ export function onLeave(context: Context, successor: PublicKey | null): void {
   seating.leaving = { successor };
   noteRequests(seating, { type: "leave", successor });
   for (const [key, scope] of seating.vouches) if (scope === seat && key !== successor) seating.vouches.delete(key);
-  // If the user has asked for this seat's removal before, `own` still holds that request. Drop it, or it would be submitted.
+  // If the user has asked for this seat's removal before, `own` still holds that seat request. Drop the request,
+  // because this node would otherwise submit the removal once it is approved.
   seating.own = null;
   if (successor !== null) invite(context, successor, seat);
   const ask = successor === null ? askForRemoval(node, seat) : null;

@@ -173,8 +173,9 @@ export function submitOwn(context: Context, ask: SeatRequest): void {
  *
  * Each validator reports its height after the node starts. The node has its proof once its tip has reached q of these
  * heights without a change that gives the key a seat. The reason: if such a change was final before the start, one of
- * those q validators is honest and voted for it. That validator's reported height is at or above the change, so the
- * node would have applied the change by now. Any change above the tip thus became final after the start.
+ * those q validators is honest and voted for the change's block. That validator's reported height is at or above that
+ * block's height, so the node would have applied the change by now. Any change above the tip thus became final after
+ * the start.
  *
  * Any q validators will do, so one that reports a false height cannot keep the newcomer out.
  */

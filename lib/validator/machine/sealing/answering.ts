@@ -156,14 +156,16 @@ export function onAnswering(context: Context, input: AnsweringInput): readonly H
   }
   const { height, answers } = input;
   answering.isWorking = false;
-  // The block may have become too old to answer while the runtime was signing the answers.
+  // Discard the answers if the block is no longer in `owed`. The block may have become too old to answer while the
+  // runtime was signing the answers.
   const owed = answering.owed.get(height);
   if (owed === undefined) return [];
   answering.owed.delete(height);
   if (answers === null) return markUnseen(node, height, height + 1).map((unread) => unread.height);
   // Every honest validator splits its shares for a block into the same number of answers, so record this validator's
-  // count as `answersEach`. Skip that if these answers cover only some of the block's envelopes. This happens after a
-  // restart, when the validator answers only the envelopes that its final answers do not cover.
+  // count as `answersEach`. Do not record the count if these answers cover only some of the block's envelopes. Such
+  // partial answers occur after a restart, when the validator answers only the envelopes that its final answers do not
+  // cover.
   const block = recentBlock(node, height);
   if (owed.txIds.length === block.envelopes) block.answersEach = answers.length;
   const ids = answers.map((tx) => {

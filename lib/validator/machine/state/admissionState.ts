@@ -90,8 +90,8 @@ export interface Entry {
   readonly id: TxId;
   readonly tx: Transaction;
   /**
-   * Set if the same transaction was finalized so long ago that it has left the deduplication window, and so may be
-   * submitted again. The value is the index of its newest log entry, or -1 if no such entry is known.
+   * The index of this transaction's newest log entry, if that entry has left the deduplication window; -1 if no such
+   * entry is known. A transaction that became final so long ago may be submitted again.
    */
   oldIndex: number;
   isFinal: boolean;

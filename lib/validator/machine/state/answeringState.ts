@@ -28,8 +28,8 @@ export interface Answering {
   readonly recent: Map<Height, RecentBlock>;
   /**
    * The answers that were still pending when the node skipped ahead to an anchor block and emptied its mempool. An
-   * answer in `recent` normally counts as final once it has left the mempool, but these answers must not. Maps each
-   * answer's ID to the height of the answered block.
+   * answer in `recent` normally counts as final once it has left the mempool. These answers were discarded instead,
+   * and may not be final. Maps each answer's ID to the height of the answered block.
    */
   readonly dropped: Map<TxId, Height>;
   /** True while an `answerEnvelopes` effect runs. Only one runs at a time. */
@@ -73,7 +73,7 @@ interface Signed {
   /** The height of the answered block. */
   readonly height: Height;
   readonly tx: Transaction;
-  /** The validator resends the answer if the answer is not final at this height. */
+  /** The validator resends the answer if the answer is still not final when the tip reaches this height. */
   resendAt: Height;
 }
 
@@ -123,7 +123,10 @@ export const createAnswering = (): Answering => ({
   retry: null,
 });
 
-/** True if this validator knows that all its answers are final, or are among the transactions of a proposed block. */
+/**
+ * True if this validator knows that it has signed all the answers that it owes, and each answer is final or is listed
+ * in `proposed`, the transaction IDs of a proposed block.
+ */
 export const hasAnswered = ({ owed, signed, unseen, lostHeight }: Answering, proposed: readonly TxId[] = []): boolean =>
   owed.size === 0 &&
   unseen.size === 0 &&

@@ -2,10 +2,10 @@
  * Adapts the maximum number of transactions per proposal (P7) to what the table has recently finalized in time, because
  * an oversized block makes its round fail.
  *
- * Size is not the only cause of a slow round. Every block takes three network delays, so only the time beyond that of a
- * small block counts. Either of a round's two leaders can also delay the round on purpose: the proposer, or the sender
- * of the VRF commitment (the message that selects the proposer). So the node cuts the limit sharply only if no single
- * validator was a leader in all the slow rounds.
+ * Size is not the only cause of a slow round. Even a small block takes three network delays, so only the time that a
+ * block takes beyond a small block's time is attributed to its size. Either of a round's two leaders can also delay the
+ * round on purpose: the proposer, or the sender of the VRF commitment (the message that selects the proposer). So the
+ * node cuts the limit sharply only if no single validator was a leader in all the slow rounds.
  */
 
 import { committerOf } from "@/lib/protocol/chain/delegation";
@@ -89,8 +89,8 @@ export const txsInBlock = ({ params }: ChainConfig, sizeMax: number, round: Roun
   Math.min(params.maxBlockTxs, Math.max(BLOCK_TXS_MIN, Math.floor(sizeMax / 2 ** Math.min(round, 16))));
 
 /**
- * Returns the maximum number of transactions in a block of the current round. Rounds that failed for lack of a leader
- * do not lower the limit, because they say nothing about the block size (P44).
+ * Returns the maximum number of transactions in a block of the current round. A failed round normally halves the limit.
+ * Rounds that failed for lack of a leader (`leaderless`) do not, because they say nothing about the block size (P44).
  */
 export const txsNow = ({ table, blocks, core: { current } }: Sizing): number =>
   txsInBlock(table, blocks.txsMax, roundInEra(current.round) - current.leaderless);
@@ -181,8 +181,8 @@ function noteSmallBlock({ table, bySeat }: Sizing, proposer: Seat, tookMs: numbe
 
 /**
  * Returns the usual time to finalize a small block. Each proposer has its own average, and the result is the highest
- * average after the f highest are discarded. Under load only faulty proposers make small blocks, so up to f averages
- * may be inflated on purpose.
+ * average after the f highest are discarded. Those f are discarded because they may be inflated on purpose: under load,
+ * only faulty proposers make small blocks, and they can delay them.
  */
 const smallBlockMs = ({ table, bySeat }: Sizing): number =>
   [...bySeat.smallBlockMs.values()].sort((a, b) => b - a)[table.f] ?? 0;

@@ -253,7 +253,10 @@ export type NodeInput =
    */
   | { readonly type: "ahead"; readonly peer: PeerId; readonly height: Height }
   | { readonly type: "history"; readonly input: HistoryInput }
-  /** E19: a report of the executor of the Ethereum chain (`ExecutionProgress`). */
+  /**
+   * E19: a progress report (`ExecutionProgress`) from the executor, which derives the Ethereum chain from final blocks.
+   * executionState.ts describes the fields.
+   */
   | {
       readonly type: "executed";
       readonly keepFrom: Height;

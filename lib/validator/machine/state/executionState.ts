@@ -72,8 +72,8 @@ const LONG_LOG_ENTRIES = 2_048;
 /**
  * If the log is longer than `LONG_LOG_ENTRIES`, a new node that is more than this many blocks behind skips block
  * bodies. It syncs by outlines, which are ranges of blocks in which only the last block has a body. With a smaller lag,
- * skipping saves nothing. The executor starts from a slightly older snapshot, and needs every block after that snapshot
- * anyway.
+ * skipping saves nothing, because the executor starts from a snapshot that is slightly older than the chain's newest
+ * block, and needs every block after that snapshot anyway.
  */
 export const SKIPPING_BLOCKS = 16;
 

@@ -127,7 +127,8 @@ export interface Job {
   blockBytes: number;
   /**
    * `turn` names the peer that was asked last, and the deadline for its response. That response may arrive while the
-   * job is still checking a late response from an earlier peer. It then waits in `held`.
+   * job is still checking a late response from an earlier peer. The response of the peer that was asked last then waits
+   * in `held`.
    */
   turn: Extract<Stage, { type: "peer" }> | null;
   held: Range | null;

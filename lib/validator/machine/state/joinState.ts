@@ -89,7 +89,8 @@ export interface Attempt {
 
 /**
  * The progress of an attempt. The peer first sends the validator set changes, in pages, and then the anchor. In the
- * stage `verifying`, `opened` is null while a page is being verified, and holds the anchor while the anchor is.
+ * stage `verifying`, `opened` holds the anchor if the anchor is being verified, and is null if a page of changes is
+ * being verified.
  */
 type Stage =
   | { readonly type: "asked" }

@@ -37,9 +37,9 @@ const ANNOUNCED_COST = 4;
  */
 const SATURATED_MS = 3;
 /**
- * At a table with at least this many validators, the proposer waits one full batching delay (gatherTime.ts) for their
- * batches of transactions. At a smaller table it waits proportionally less, for example 0.4 of the delay with four
- * validators.
+ * Scales the proposer's wait for the validators' batches of transactions, when the rounds set the pace (`isPaced`). At
+ * a table with at least this many validators, the proposer waits one full batching delay (gatherTime.ts). At a smaller
+ * table the proposer waits proportionally less, for example 0.4 of the delay with four validators.
  */
 const BATCHES_PER_DELAY = 10;
 /**
@@ -125,8 +125,8 @@ export function delayNextWrite(node: NodeState, txs: readonly Transaction[], now
 }
 
 /**
- * True for a validator that has submissions of its own, a saturated CPU, and low-latency links to most validators
- * (P35).
+ * True if the rounds set the pace of this node's batches of submissions. That applies to a validator that has
+ * submissions of its own, a saturated CPU, and low-latency links to most validators (P35).
  */
 function isPaced(node: NodeState): boolean {
   const { core, pool, admission, latenessMs } = node;

@@ -73,7 +73,8 @@ export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
     if (isReader(effect.to)) return [effect];
     const until = seatedUntil(node, node.peers.get(effect.to));
     // A former validator that may not read gets no Status messages, so only a certificate can tell it how far to sync.
-    // Whichever height of its term it asks about, send the certificate of the last block that it helped to decide.
+    // If that peer asks about any height before it lost its seat, send the certificate of the last height at which it
+    // had the seat.
     if (effect.type === "serveCertificate") return effect.height < until ? [{ ...effect, height: until - 1 }] : [];
     return "count" in effect && effect.from < until
       ? [{ ...effect, count: Math.min(effect.count, until - effect.from) }]

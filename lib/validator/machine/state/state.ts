@@ -86,8 +86,9 @@ export interface NodeState {
   /** The moving average of the timer lag, which is the time by which timers fire late (gatherTime.ts). */
   latenessMs: number;
   /**
-   * P18: the evidence against each signing key. `heights` are the heights of the stored evidence. `countedAt` is the
-   * last height whose evidence was only counted, because the limit on stored evidence was reached.
+   * P18: the evidence against each signing key. `heights` are the heights of the stored evidence. Once the limit on
+   * stored evidence is reached, further evidence is reported but not stored. `countedAt` is the last height of such
+   * evidence.
    */
   readonly accused: Map<PublicKey, { readonly heights: Set<Height>; countedAt: Height }>;
   readonly seating: SeatingState;
@@ -183,8 +184,8 @@ export interface FinalizedState {
   settledHeight: Height;
   /**
    * The finalized blocks that must be written to disk before the next height can begin; null if there are none. The
-   * node applies no other finalized blocks during the write, because the tip has not advanced yet and they would be
-   * appended to the same parent.
+   * node applies no other finalized blocks during the write. The tip has not advanced yet, so the other blocks would be
+   * appended to the same parent as these.
    */
   writing: Writing | null;
   /** Finalized blocks that are being written in the background. */

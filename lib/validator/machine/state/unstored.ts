@@ -38,7 +38,10 @@ export function noteUnstored({ latest }: Unstored, { header, position }: Assembl
   if (latest.length > UNSTORED_MAX) latest.shift();
 }
 
-/** The log size that the store is known to have reached, if the node's log has `logSize` entries. */
+/**
+ * Returns the number of log entries that are known to be stored. That is `logSize`, the size of the node's log, without
+ * the entries of the blocks that are still being written.
+ */
 export const storedLogSize = ({ writes, latest }: Unstored, logSize: number): number =>
   writes === 0 ? logSize : (latest.at(-writes)?.first ?? 0);
 

@@ -162,7 +162,7 @@ export function judgeAnchor(
  * P34: true if the block that contains this validator set change is known to be on the node's chain. A change at or
  * above the checkpoint always counts. A change below the checkpoint counts only if its block is a known ancestor of the
  * checkpoint, because former validators can sign a different block that results in the same set.
- * The change must have come with an anchor that is on the node's chain.
+ * Call this function only for a change that came with an anchor that is on the node's chain.
  */
 export const isConfirmed = ({ checkpoint, catchUp }: NodeState, { certificate }: SeatStep): boolean =>
   certificate.height >= (checkpoint?.height ?? 0) ||

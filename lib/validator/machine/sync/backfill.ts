@@ -80,7 +80,8 @@ export function nextBackfill(context: Context): Task | null {
   const { node, now } = context;
   const { backfill } = node.history;
   const { missing, count, beyond } = backfill;
-  // Pruning may have dropped the missing heights.
+  // Read the missing range from the store again if `missing` may be outdated. For example, the node may since have
+  // pruned its history past the missing heights.
   if (backfill.isStale || missing === null || missing.until <= node.kept.height) {
     backfill.dueMs = now.monotonicMs + BACKGROUND_DELAY_MS;
     readMissing(context);
@@ -185,7 +186,7 @@ function onMissingUnserved(context: Context, { awaited }: Job): void {
   const isOnlyValidator = core.seat !== null && table.validators.length === 1;
   const isLost = isOnlyValidator ? hasWaited : isLacked && validators.length > table.f;
   // Reporting the loss needs less evidence than pruning does. An observer may never be connected to more than f
-  // validators, so it reports the loss even if it is connected to only one.
+  // validators, so an observer reports the loss even if it is connected to only one validator.
   const hasEnoughLinks = core.seat === null && validators.length > 0;
   const isReported = isLost || (isLacked && hasEnoughLinks) || validators.filter(hasPrunedAll).length > table.f;
   if (isReported && !backfill.isReportedPruned) {

@@ -41,13 +41,16 @@ export const ANCHOR_CHECK: Height = 0;
 const HOLD_MS = 2_000;
 /**
  * Extra time for ordinary sync to deliver the next block before the node skips to an anchor (see {@link wantedFrom}).
- * It applies if too few validators confirm that the block is pruned, so that the claim may be a lie. The value is twice
- * the longest request timeout, so that a slow validator can still deliver the block. An unresponsive validator delays
- * the node by no more than this time.
+ * The extra time applies if too few validators confirm that the block is pruned, because a peer's claim to have pruned
+ * the block may then be a lie. The value is twice the longest request timeout, so that a slow validator can still
+ * deliver the block. An unresponsive validator delays the node by no more than this time.
  */
 const UNCONFIRMED_MS = 160_000;
 
-/** Runs after every input: ends a turn that has timed out, adopts a verified anchor, or asks the next peer. */
+/**
+ * Runs after every input: gives up on a peer that has timed out, adopts a verified anchor, or asks the next peer for an
+ * anchor.
+ */
 export function pumpJoin(context: Context): void {
   const { node, now } = context;
   const { joining, sync, core, table } = node;
@@ -111,11 +114,11 @@ function eagerFrom({ sync, core, table, pool, retention, kept, execution }: Node
   if (execution !== undefined && core.seat !== null) return null;
   if (logSize === 0) return 1;
   if (retention.ageMs > 0 && atMs - timestampMs < retention.ageMs) return null;
-  // The node stores at most two deduplication windows of history, so it has little to lose. Either it has only just
-  // joined, or the chain was still short when the node was last online.
+  // If the node stores no more than two deduplication windows of history, it has little to lose by skipping. In that
+  // case, either the node has only just joined, or the chain was still short when the node was last online.
   if (logSize - kept.logIndex <= 2 * window) return logSize + window;
-  // A node that prunes may skip if the anchor is far enough ahead. After catching up that far, the node would prune its
-  // present history anyway.
+  // A node that prunes may skip if the anchor is so far ahead that the node, after catching up, would prune its present
+  // history anyway.
   return retention.entries === null ? null : logSize + Math.max(window, retention.entries - window);
 }
 

@@ -29,7 +29,8 @@ const STEP = 1 / 16;
 
 /**
  * The interval, in heights, at which pruning is retried while a feature keeps old blocks from being pruned (a hold).
- * The retry happens even if the log has not grown. Only a hold more than this many heights below the tip causes it.
+ * The retry happens even if the log has not grown. A hold causes retries only if it starts more than this many heights
+ * below the tip, and its feature does not report when it releases blocks (`Hold.isReported`).
  */
 const HELD_HEIGHTS = 16;
 
@@ -90,8 +91,8 @@ export function whyNotPruning(context: Pick<Context, "node" | "features">): stri
 }
 
 /**
- * Gives up on skipped blocks that no peer has any more. The node prunes its anchor too, so that its history begins
- * after the lost blocks and has no gap.
+ * Gives up on skipped blocks that no peer has any more. The lost blocks directly follow the node's anchor, which is its
+ * first stored block. The node prunes the anchor too, so that its history begins after the lost blocks and has no gap.
  * Blocks can be lost like this if the anchor was the oldest block that a peer still kept for a feature (`keepFrom`).
  * Such an anchor lacks the safety margin of `SLACK`, so the peers may prune the blocks after it before this node has
  * backfilled them.

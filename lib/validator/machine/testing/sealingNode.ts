@@ -20,7 +20,7 @@ import { answerTo, createTestNode, effectsOf, type TestNode } from "./testNode";
 
 export const SEAT = 2;
 export const params = unboundedParams({ ...PRESETS.fast, sealedMax: 2 });
-/** A change is valid only if all keys are points on the curve. */
+/** Derives a real public key, because a validator set change is valid only if all its keys are points on the curve. */
 const pointOf = (secret: number) => toHex(vrfKey(new Uint8Array(32).fill(secret)).publicKey) as PublicKey;
 export const validatorOf = (i: number) => ({ signingKey: pointOf(i), vrfKey: pointOf(100 + i), name: `seat ${i}` });
 export const table = withSet(createTestNode({ params }).table, { from: 1, seats: [0, 1, 2, 3].map(validatorOf) });
@@ -56,7 +56,11 @@ export function linked(seat: Seat | null = SEAT): TestNode {
   return node;
 }
 
-/** Returns `effects` and all that follow from them. Every change has valid signatures, and the test makes every draw. */
+/**
+ * Performs `effects`, and returns them together with all the effects that follow from them. The signatures of every
+ * validator set change count as valid. `prove` effects get no response, so the test must deliver each VRF commitment
+ * itself.
+ */
 export function all(node: TestNode, effects: readonly NodeEffect[]): NodeEffect[] {
   const followed = [...effects];
   for (const effect of followed) {

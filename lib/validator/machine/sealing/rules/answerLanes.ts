@@ -30,7 +30,8 @@ export const firstAnswerable = (tip: Height): Height => Math.max(1, tip + 1 - AN
  * validator should then not skip ahead to a recent block, because it could never answer the blocks that it skips.
  *
  * The validator may have voted up to `UNSTORED_MAX` heights beyond its stored tip. If blocks of those heights can still
- * be answered, it may be one of the f + 1 honest validators whose shares are needed to decrypt their envelopes.
+ * be answered, this validator may be one of the f + 1 honest validators whose shares are needed to decrypt their
+ * envelopes.
  */
 export function mayOweAnswers(node: NodeState, head: Height): boolean {
   const tip = node.core.tip.height;

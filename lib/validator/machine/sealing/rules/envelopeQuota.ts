@@ -14,9 +14,10 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 /** The limit on the pending envelopes of all namespaces together, as a multiple of `sealedMax`. */
 const BLOCKS_PENDING = 2;
 /**
- * A client may add an envelope only while it has fewer pending than this factor times the free room under the total
- * limit. For a namespace the factor is 1. The client's factor is higher so that a client that serves several
- * namespaces, such as an application's backend, can still submit while one of them is flooded.
+ * A client may add an envelope only while the client's pending envelopes number less than this factor times the free
+ * places under the total limit. The same rule applies to each namespace, with a factor of 1. The client's factor is
+ * higher so that a client that serves several namespaces, such as an application's backend, can still submit while one
+ * of them is flooded.
  */
 const CLIENT_SHARE = 3;
 

@@ -18,14 +18,15 @@ import { type Context, feed } from "@/lib/validator/machine/state/context";
 import type { Build, NodeState } from "@/lib/validator/machine/state/state";
 
 /**
- * A proposer puts no envelopes into its block while one of its own answers is not final, and the block to be answered
- * is more than this many heights old. This lets its answers catch up.
+ * A proposer's own answer is late if the answer is not final, and the block that it answers is more than this many
+ * heights old. A proposer with a late answer puts no envelopes into its block, so that its answers can catch up.
  */
 const LATE_HEIGHTS = 32;
 /**
  * A validator stops attesting new blocks while it has not signed its answers to a block that is more than this many
- * heights old. Every quorum includes f + 1 honest validators, so the chain waits until that many have signed their
- * answers. An answer counts for `ANSWER_HEIGHTS_MAX` heights, so half of that time is then left to finalize them.
+ * heights old. Every quorum includes f + 1 honest validators, so the chain waits until f + 1 honest validators have
+ * signed their answers. An answer counts only if it becomes final within `ANSWER_HEIGHTS_MAX` heights of its block, so
+ * half of those heights are then left to finalize the answers.
  */
 const OVERDUE_HEIGHTS = ANSWER_HEIGHTS_MAX / 2;
 /** The longest time that a proposer waits for answers, as a fraction of `roundMs`. */
@@ -75,7 +76,7 @@ export function awaitsAnswers({ node, now, out }: Context, build: Build, taken: 
   if (leftMs <= 0 || !others.every(({ tx }) => isEnvelope(params, tx) || isAnswer(params, tx))) return false;
   // There are two reasons to wait: too few validators have answered the previous block, or the block would be empty
   // while the proposer is still signing its own answers. An answer counts only for a limited number of heights, and a
-  // quick series of empty blocks would use them up.
+  // quick series of empty blocks would use up those heights.
   if (!lacksAnswers(node) && !(others.length === 0 && answering.isWorking)) return false;
   node.blocks.gathering = build;
   answering.isAwaited = true;
@@ -100,9 +101,9 @@ function lacksAnswers({ answering: { owed, signed }, core: { tip }, pool, table 
  * True if the proposer must leave a pending validator set change out of its block. A validator attests such a change
  * only if all its own answers (key shares for envelopes) are final or in that block.
  *
- * The proposer cannot know when that holds for the others, so it tries once its own answers are final. If it is too
- * early, the round fails, and later rounds of that height leave the change out. After each attempt the proposer pauses
- * for twice as many heights as before.
+ * The proposer cannot know when the other validators meet that condition, so it proposes the change once its own
+ * answers are final. If the attempt comes too early, the round fails, and later rounds of that height leave the change
+ * out. After each attempt the proposer pauses for twice as many heights as before.
  */
 export function defersChange(node: NodeState, height: Height): boolean {
   const { table, answering, core } = node;
@@ -130,7 +131,8 @@ export const withoutChanges = ({ table, blocks }: NodeState, taken: readonly Poo
 
 /**
  * Runs after every input. Tells the consensus core which valid blocks this validator may now attest. A block may have
- * to wait until this validator's decryption shares for earlier blocks are in it or are final ({@link mayAttest}).
+ * to wait until this validator's decryption shares for earlier blocks are final or are included in the block
+ * ({@link mayAttest}).
  */
 export function clearBlocks(context: Context): void {
   const { node } = context;
