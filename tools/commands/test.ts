@@ -28,7 +28,7 @@ type Run = (log: StepLog) => Promise<number>;
 interface Step {
   readonly name: string;
   readonly run: Run;
-  /** The step mostly waits, so the later steps of `STEPS` run meanwhile. */
+  /** The later steps of `STEPS` run meanwhile. */
   readonly isBeside?: boolean;
 }
 
@@ -95,10 +95,11 @@ const CHECKS: readonly Step[] = [
 
 const STEPS: readonly Step[] = [
   { name: "browser", run: announceBrowser },
+  // The build leaves a CPU idle for much of its time.
+  { name: "seeds", run: script("tools/commands/sim.ts", ...SAMPLE), isBeside: WORKERS.vitest > 1 },
   BUILD,
   { name: "tabs", run: playwright("--project=story", `--workers=${WORKERS.stories}`), isBeside: WORKERS.vitest > 1 },
   { name: "unit", run: vitest(["fast"]) },
-  { name: "seeds", run: script("tools/commands/sim.ts", ...SAMPLE) },
   { name: "stories", run: vitest(["story"]) },
 ];
 
