@@ -69,7 +69,7 @@ export function validateHeader(header: Header, parent: Tip, table: ChainConfig):
   return undefined;
 }
 
-/** Checks proposer and seed against the VRF output of the commitment in the header (P3, P6). */
+/** P3, P6: checks that the header's proposer and seed follow from `beta`, the VRF output of the header's commitment. */
 export function validateDraw(header: Header, parent: Tip, table: ChainConfig, beta: Bytes): Rejection | undefined {
   const drawn = proposerOf(table, beta);
   if (header.proposer !== drawn)

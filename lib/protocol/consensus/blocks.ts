@@ -1,4 +1,6 @@
-/** Asks the host to fetch and check the blocks of the current height, and records its verdicts (P8, P9, P12, P20). */
+/**
+ * Asks the runtime to fetch and check the blocks of the current height, and records its verdicts (P8, P9, P12, P20).
+ */
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import type { CheckBlock } from "./effect";
 import type { Input } from "./input";
@@ -7,7 +9,9 @@ import { editHeight, emit, note, type StepContext } from "./stepContext";
 
 type Wanted = Pick<CheckBlock, "blockId" | "header" | "txIds" | "holders">;
 
-/** Asks the host to fetch and check a block. If only the ID was known at first, asks again once the header is known. */
+/**
+ * Asks the runtime to fetch and check a block. If only the ID was known at first, asks again once the header is known.
+ */
 export function wantBlock(context: StepContext, { blockId, header, txIds, holders }: Wanted): void {
   const { current, tip } = context.state;
   const known = current.blocks.get(blockId);
@@ -16,7 +20,7 @@ export function wantBlock(context: StepContext, { blockId, header, txIds, holder
   emit(context, { type: "checkBlock", blockId, height: current.height, parentId: tip.id, header, txIds, holders });
 }
 
-/** Records the host's verdict on a block, unless the block was checked against a parent other than the tip (P20). */
+/** Records the runtime's verdict on a block, unless the block was checked against a parent other than the tip (P20). */
 export function onBlockChecked(
   context: StepContext,
   { blockId, parentId, header, txIds, fault: error }: Extract<Input, { type: "blockChecked" }>,
@@ -35,9 +39,9 @@ export function onReplied(context: StepContext, blockId: BlockId): void {
 }
 
 /**
- * P38: true if this validator may not attest the block yet, because the host has not sent the `answered` input for it.
- * The host can delay that input, for example until this validator's decryption shares for earlier blocks are on the
- * chain. Only a table with sealed transactions (`sealedMax`) waits.
+ * P38: true if this validator may not attest the block yet, because the runtime has not sent the `answered` input for
+ * it. The runtime can delay that input, for example until this validator's decryption shares for earlier blocks are on
+ * the chain. Only a table with sealed transactions (`sealedMax`) waits.
  */
 export const awaitsDecryptionAnswers = ({ state, table }: StepContext, blockId: BlockId): boolean =>
   !!table.params.sealedMax && !state.current.blocks.get(blockId)?.isAnswered;

@@ -1,7 +1,7 @@
 /**
- * All effects of the consensus core. The host, which is the code that runs the core, carries them out in the order
- * given (step.ts lists the host's duties). The host's responses come back to the core as inputs. The validator may
- * crash between an effect and its response, and the simulator tests such crashes.
+ * All effects of the consensus core. The runtime, which is the code that runs the core, carries them out in the order
+ * given (step.ts lists the runtime's duties). The runtime's responses come back to the core as inputs. The validator
+ * may crash between an effect and its response, and the simulator tests such crashes.
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -74,7 +74,7 @@ export interface Persist {
   readonly slot: Slot;
   readonly vote: Unsigned<SlotMessage>;
   readonly certificates: readonly Certificate[];
-  /** Blocks whose header, ids and bodies must be durable with the vote. */
+  /** The blocks whose headers, transaction IDs and transactions must be stored durably together with the vote. */
   readonly blocks: readonly BlockId[];
 }
 
@@ -92,9 +92,9 @@ export interface CheckBlock {
 }
 
 /**
- * A timer that the host passes back to the core after `delayMs`. The core ignores the timer unless its height, round
- * and `entry` (the count of round entries) are still current. `entry` is needed because the same round is entered a
- * second time when idle mode ends (P14).
+ * A timer that the runtime passes back to the core after `delayMs`. The core ignores the timer unless its height, round
+ * and `entry` are still current. `entry` counts how many times the core has entered a round. It is needed because the
+ * same round is entered a second time when idle mode ends (P14).
  */
 export interface Timer {
   readonly height: Height;

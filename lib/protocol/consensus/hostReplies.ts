@@ -1,5 +1,5 @@
 /**
- * Handles the responses of the host, which is the code that performs the rules' effects: a vote was stored, a
+ * Handles the responses of the runtime, which is the code that performs the rules' effects: a vote was stored, a
  * commitment was proved, or a block was built. A slot is a record in the store that holds this validator's only vote or
  * proposal for one height, round and kind. Finality and nullify votes share one slot.
  */
@@ -16,7 +16,9 @@ import { publishVote } from "./speed/collect";
 import { editHeight, editRound, emit, note, roundOf, type StepContext } from "./stepContext";
 import { countVote } from "./tally";
 
-/** P16: the host has stored a vote or proposal durably, so the validator sends the message exactly as it is stored. */
+/**
+ * P16: the runtime has stored a vote or proposal durably, so the validator sends the message exactly as it is stored.
+ */
 export function onStored(context: StepContext, asked: Unsigned<SlotMessage>, message: SlotMessage): void {
   const { current, seat, mode } = context.state;
   if (!sameValue(asked, message)) return standDown(context); // Another process has signed for this seat.
@@ -38,8 +40,8 @@ function broadcastProposal(context: StepContext, proposal: Extract<SlotMessage, 
   if (at.received === null) editRound(context, round).received = { proposal, from: null, statusSent: true, atMs };
   const bundle = bundleOf(context, round);
   if (bundle === null || at.commitment === null) return;
-  // `recordProposal` emits the "proposed" note only if the round has no proposal yet. Our own proposal was recorded
-  // above, so the note is emitted here.
+  // The "proposed" note (an event for the trace and the web UI) is emitted here. The call of `recordProposal` below
+  // does not emit it, because our own proposal has already been recorded above.
   const { txCount } = bundle.header;
   if (at.received === null)
     note(context, { type: "proposed", height, round, proposer: seat, blockId, carriedFrom, txCount });
@@ -48,7 +50,7 @@ function broadcastProposal(context: StepContext, proposal: Extract<SlotMessage, 
 }
 
 /**
- * P5: broadcasts the commitment that the host has proved. The commitment need not be stored first, because a VRF has
+ * P5: broadcasts the commitment that the runtime has proved. The commitment need not be stored first, because a VRF has
  * only one output, so a committer cannot equivocate.
  */
 export function onProved(context: StepContext, commitment: CheckedCommitment): void {
@@ -59,7 +61,7 @@ export function onProved(context: StepContext, commitment: CheckedCommitment): v
   recordCommitment(context, commitment);
 }
 
-/** P7: the host has built a fresh block. The round may be over by now. */
+/** P7: the runtime has built a fresh block. The round may be over by now. */
 export function onBuilt(context: StepContext, { height, round, block }: Extract<Input, { type: "built" }>): void {
   const seat = votingSeat(context.state);
   const { current } = context.state;

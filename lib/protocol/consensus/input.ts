@@ -1,6 +1,6 @@
 /**
- * All inputs of the consensus core: verified messages, timers, and the host's responses to the core's effects. The host
- * is the code that runs the core (step.ts).
+ * All inputs of the consensus core: verified messages, timers, and the runtime's responses to the core's effects. The
+ * runtime is the code that runs the core (step.ts).
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -46,7 +46,7 @@ export type Input =
   | { readonly type: "proved"; readonly commitment: CheckedCommitment }
   /** The response to `build`. */
   | { readonly type: "built"; readonly height: Height; readonly round: Round; readonly block: BuiltBlock }
-  /** The response to `checkBlock`, once the host has all transactions of the block. */
+  /** The response to `checkBlock`, once the runtime has all transactions of the block. */
   | ({ readonly type: "blockChecked"; readonly parentId: BlockId; readonly fault: Rejection | null } & BuiltBlock)
   /**
    * P38: the rules for sealed transactions now allow this validator to attest this valid block. For example, the
@@ -68,7 +68,7 @@ export type Input =
       readonly tip: Tip;
       readonly certificate: FinalityCertificate | null;
       /**
-       * Present if the validator set changes with this block. The host then passes the new set's `table` to `step`
+       * Present if the validator set changes with this block. The runtime then passes the new set's `table` to `step`
        * together with this input.
        */
       readonly seating?: Seating;
@@ -87,8 +87,9 @@ export type Input =
    */
   | { readonly type: "forgot" }
   /**
-   * P43: this validator has promised to join a revival (the agreed restart of a stuck table), or has opened the
-   * revival, which means that voting resumes. The host has begun to store the revival.
+   * P43: a revival (the agreed restart of a stuck table) has reached one of its two steps. Either this validator has
+   * promised to take part, or the revival is now open (`isOpen`), which means that voting resumes. The runtime has
+   * begun to store the revival.
    */
   | { readonly type: "revival"; readonly revival: Revival; readonly seat: Seat }
   /** Two finality certificates of one height for different blocks (P24). */
@@ -105,8 +106,8 @@ export interface Seating {
   readonly seatAtTip: Seat | null;
   readonly peers: ReadonlyMap<PeerId, Seat | null>;
   /**
-   * P36: true if this node is joining the validator set with a key that may already have voted while the node used a
-   * different store.
+   * P36: true if this node is joining the validator set with a key that may already have signed votes, which would be
+   * in a different store than the one that the node uses now.
    */
   readonly mayHaveVoted?: boolean | undefined;
 }

@@ -64,8 +64,8 @@ function countProposal(context: StepContext, proposal: Proposal): void {
 
 /**
  * Returns why the proposal is invalid, or undefined if it passes. These checks do not depend on which certificates a
- * validator has, so every honest validator gets the same result. The text names the signer's seat, because a refused
- * proposal is not recorded in `received`, where the signer could otherwise be looked up.
+ * validator has, so every honest validator gets the same result. The returned message names the signer's seat, because
+ * the round's `received` field does not record a refused proposal, so the signer cannot be looked up there.
  */
 function validateProposal(
   context: StepContext,

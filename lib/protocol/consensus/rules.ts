@@ -32,7 +32,7 @@
  *
  * A rule whose condition holds changes the state and emits effects. `settle` then tries all rules again, in the order
  * of `fireOne`, until none applies. A rule does not send this validator's commitment, proposal or vote itself. The rule
- * asks the host for a proof, a block or a write, and hostReplies.ts sends the message once the host has responded.
+ * asks the runtime for a proof, a block or a write, and hostReplies.ts sends the message once the runtime responds.
  */
 
 import { assert } from "@/lib/base/assert";
@@ -91,7 +91,7 @@ function fireOne(context: StepContext): boolean {
   );
 }
 
-/** P5: the round's committer asks the host for its commitment, the VRF proof whose output selects the proposer. */
+/** P5: the round's committer asks the runtime for its commitment, the VRF proof whose output selects the proposer. */
 function commit(context: StepContext, seat: Seat, { commitment, mine }: RoundState): boolean {
   const { tip, current, ahead } = context.state;
   const { height, round, phase } = current;
@@ -141,7 +141,7 @@ function attest(context: StepContext, seat: Seat, at: RoundState): boolean {
   }
   if (!isValid(context, proposal.blockId)) return false;
   if (proposal.carriedFrom === null && !hasTimelyTimestamp(context, proposal.blockId)) return false;
-  // P38: on a table with sealed transactions, the host can delay the attestation, for example until this validator's
+  // P38: on a table with sealed transactions, the runtime can delay the attestation, for example until this validator's
   // decryption shares for earlier blocks are on the chain. A carried (re-proposed) block is exempt, because it may be
   // the only block that this height can still decide.
   if (proposal.carriedFrom === null && awaitsDecryptionAnswers(context, proposal.blockId)) return false;
@@ -161,7 +161,8 @@ function voteForFinality(context: StepContext, seat: Seat, { attestCertificate, 
 }
 
 /**
- * P12: a finality certificate of any round decides the height. The host stores the block once it has the transactions.
+ * P12: a finality certificate of any round decides the height. The runtime stores the block once it has the
+ * transactions.
  */
 function decide(context: StepContext): boolean {
   const { current } = context.state;
@@ -207,7 +208,10 @@ function reasonOf(context: StepContext): NullifyReason {
   return commitment === null ? REASON.noCommitment : REASON.noProposal;
 }
 
-/** P11: enters the highest round that a known certificate leads to, or starts the grace period of an attested round. */
+/**
+ * P11: enters the highest round that the known certificates allow. If the current round has an attest certificate but
+ * no decision, starts the grace period (a wait for the finality votes), and enters the next round when the wait ends.
+ */
 function enterByCertificate(context: StepContext): boolean {
   const { current } = context.state;
   if (current.decision !== null) return false;
@@ -365,7 +369,7 @@ export function persistProposal(context: StepContext, seat: Seat, blockId: Block
   persist(context, { type: "propose", height, round, seat, blockId, carriedFrom }, [blockId]);
 }
 
-/** P16: asks the host to store a vote or proposal, with all certificates up to its round that are not yet stored. */
+/** P16: asks the runtime to store a vote or proposal, with all certificates up to its round that are not yet stored. */
 function persist(context: StepContext, vote: Unsigned<SlotMessage>, blocks: readonly BlockId[]): void {
   const { current } = context.state;
   const basis: Certificate[] = [];

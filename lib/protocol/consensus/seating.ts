@@ -1,6 +1,6 @@
 /**
  * P28: handles a change of the validator set. The change may renumber the seats, so the core forgets its per-seat
- * state. The core gets its peers' new seat numbers from the host, which knows their keys.
+ * state. The core gets its peers' new seat numbers from the runtime, which knows their keys.
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -12,9 +12,9 @@ import { NOTHING_BY_SEAT, type PeerState } from "./state";
 import { editState, emit, note, type StepContext } from "./stepContext";
 
 /**
- * Applies the new seat numbers, and checks whether the new tip's certificate has a vote by this validator that its
- * store lacks (P17). If that check makes the validator stop voting (stand down), the validator takes no seat in the new
- * set.
+ * Applies the new seat numbers. Also checks whether the new tip's certificate contains a vote by this validator that is
+ * missing from this validator's store (P17). If that check makes the validator stop voting (stand down), the validator
+ * takes no seat in the new set.
  */
 export function changeSeats(context: StepContext, seating: Seating, certificate: FinalityCertificate | null): void {
   if (context.state.seat === null) {

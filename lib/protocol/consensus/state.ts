@@ -68,9 +68,9 @@ export interface BySeat {
   /** P44: the silent validators, which did not vote in a round that timed out and have not been heard from since. */
   readonly silent: readonly SilentMark[];
   /**
-   * P44: for each seat, the last time at which its silent mark was cleared while its validator was still many blocks
-   * behind. That validator is not marked again for a short while, so that it can catch up. The time is counted in
-   * ticks, and a tick is half of `roundMs`.
+   * P44: for each seat, when its validator last stopped counting as silent while it was still many blocks behind. For a
+   * short while after that, the validator is not marked as silent again, so that it can catch up. The time is in ticks,
+   * and a tick is half of `roundMs`.
    */
   readonly returned?: ReadonlyMap<Seat, number> | undefined;
   /** P14: how long each proposer's recent blocks have taken from the proposal to the decision. */
@@ -102,7 +102,7 @@ export interface CommitmentAhead {
   readonly height: Height;
   /** The seed that the commitment was made with. The commitment is valid only if the preceding block has this seed. */
   readonly seed: Seed;
-  /** Null while the host is computing the proof. */
+  /** Null while the runtime is computing the proof. */
   readonly commitment: CheckedCommitment | null;
 }
 
@@ -142,7 +142,10 @@ export interface RoundPhase {
    * commit, propose or attest during that phase.
    */
   readonly clearing: boolean;
-  /** True in idle mode, where the proposer waits a minute before an empty block, and the deadline is extended too. */
+  /**
+   * True in idle mode, in which the proposer waits a minute before it proposes an empty block. The deadline is extended
+   * to allow for that wait.
+   */
   readonly inIdleMode: boolean;
   readonly idleOver: boolean;
   /**
@@ -212,7 +215,9 @@ export interface BlockState {
   readonly header: Header | null;
   readonly txIds: readonly TxId[] | null;
   readonly verdict: "checking" | "valid" | Rejection;
-  /** P38: set once the host reports that the rules for sealed transactions allow this validator to attest the block. */
+  /**
+   * P38: set once the runtime reports that the rules for sealed transactions allow this validator to attest the block.
+   */
   readonly isAnswered?: true;
 }
 
@@ -234,8 +239,8 @@ export interface PeerState {
 }
 
 /**
- * P13: the maximum number of a peer's Status messages per second that get a full response. The limit applies separately
- * to `behind` and `level` (see `answeredAtMs`).
+ * P13: the maximum number of a peer's Status messages per second that get a full response. Status messages of a lower
+ * height and those of the current height are counted separately (see `answeredAtMs`).
  */
 export const STATUS_RESPONSES_PER_SECOND_MAX = 2;
 /** P23: votes are tallied up to this many rounds ahead, which bounds the memory that a height takes. */
@@ -272,7 +277,7 @@ export function withSeat<T>(list: readonly T[], seat: Seat, value: T): readonly 
   return changed;
 }
 
-/** The attest certificate with the highest round, among the rounds that `counts` accepts (P7). */
+/** P7: the attest certificate with the highest round, among the rounds for which `counts` returns true. */
 export function highestAttested(
   { rounds }: HeightState,
   counts = (_round: Round) => true,
@@ -314,8 +319,9 @@ export interface SilentMark {
    */
   readonly toldMs: number;
   /**
-   * Heights that this node has recently completed since it made the mark, oldest first: the first height of each tick
-   * (half of `roundMs`). They show how long ago this node was at the height that the silent validator reports.
+   * The heights that this node has recently completed while the validator was marked as silent, oldest first. Only the
+   * first height of each tick (half of `roundMs`) is listed. When the silent validator reports its height, the list
+   * shows how long ago this node was at that height.
    */
   readonly passed?: readonly { readonly tick: number; readonly height: Height }[];
 }

@@ -2,7 +2,7 @@
  * The consensus core: a pure function from a state and one input to the next state and a list of effects. It has no
  * clock, randomness, promises or I/O. docs/specification defines it; rules.ts holds the voting rules.
  *
- * The host (lib/validator/machine, or a test) does everything else:
+ * The runtime (lib/validator/machine, or a test) does everything else:
  *
  * 1. It starts with `restore` (recovery/restore.ts), from what its store holds.
  * 2. It passes in only messages whose signatures and proofs it has checked (lib/protocol/chain/checks.ts).

@@ -136,8 +136,8 @@ function setCertificate(round: Draft<RoundState>, certificate: Certificate): voi
 }
 
 /**
- * P18: passes evidence of equivocation to the host, which stores and forwards it. The evidence may be from an earlier
- * height, and only the host knows which validator had the seat then.
+ * P18: passes evidence of equivocation to the runtime, which stores and forwards it. The evidence may be from an
+ * earlier height, and only the runtime knows which validator had the seat then.
  */
 export const accuse = (context: StepContext, evidence: Evidence): void => emit(context, { type: "evidence", evidence });
 

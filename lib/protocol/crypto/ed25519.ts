@@ -36,7 +36,9 @@ export function isAcceptableKey(publicKey: Uint8Array): boolean {
  * of itself) and every copy of a genesis, and decoding a key requires a costly square root.
  */
 const judged = new Map<string, boolean>();
-/** The size of the cache `judged`. The largest validator set has 128 signing and VRF keys, and two such sets fit. */
+/**
+ * The size of the cache `judged`: enough for two validator sets of 64 seats, each seat with a signing and a VRF key.
+ */
 const JUDGED_KEYS_MAX = 256;
 
 /**

@@ -96,13 +96,16 @@ export function enterAmnesia(context: StepContext): void {
 }
 
 /**
- * P17, P36: true if the sender of this Status is below its own vote floor, and so may not vote yet. The height in such
- * a Status does not show how far the chain has come. The sender may have lost memory, and may have voted at much
- * greater heights before.
+ * P17, P36: true if the sender of this Status has not reached its vote floor (the lowest height at which it may vote).
+ * The height in such a Status does not show how far the chain has come, because the sender may have lost its stored
+ * data, and may have voted at much greater heights before.
  */
 export const isRecovering = ({ height, voteFloor }: Status): boolean => voteFloor > height;
 
-/** Counts another validator's Status towards the end of `listening`, or towards the recovery from lost memory. */
+/**
+ * Records the final height that another validator's Status reports. Once enough validators have reported, this ends the
+ * wait after a restart (`listening`), or raises the vote floor of a validator that has lost its stored votes.
+ */
 export function noteFinalHeight(context: StepContext, seat: Seat, status: Status): void {
   const { mode, bySeat } = context.state;
   const isCollecting = mode.type === "amnesiac" && !mode.raising && !isRecovering(status);
@@ -113,7 +116,10 @@ export function noteFinalHeight(context: StepContext, seat: Seat, status: Status
   else countListened(context, reported.size);
 }
 
-/** How many other validators must send a Status before `listening` ends. Any f + 1 of them include an honest one. */
+/**
+ * How many other validators must send a Status to end a restarted validator's wait before voting (`listening`). Any
+ * f + 1 validators include an honest one.
+ */
 export const listenersNeeded = ({ n, f }: StepContext["table"]): number => Math.min(f + 1, n - 1);
 
 function countListened(context: StepContext, heard: number): void {

@@ -112,7 +112,10 @@ function respond(context: StepContext, to: PeerId, status: Status): void {
 
 const NOTHING_SEEN = { commitment: false, proposal: false };
 
-/** Sends the proposal of a round, or at least its commitment, unless the peer has seen them. */
+/**
+ * Sends the round's proposal, if this node has it and the peer has not seen it. Otherwise sends only the round's
+ * commitment, on the same conditions.
+ */
 function sendRound(
   context: StepContext,
   to: PeerId,

@@ -24,7 +24,10 @@ import {
 import { countVote, recordPeerCertificate } from "@/lib/protocol/consensus/tally";
 import { listenersNeeded } from "./memory";
 
-/** What the store holds for the core. Slots, certificates and blocks are those of the height after the tip. */
+/**
+ * What the store holds for the core. `slots` (this validator's signed votes and proposals), `certificates` and `blocks`
+ * belong to the height after the tip.
+ */
 export interface Durable {
   readonly seat: Seat | null;
   readonly voteFloor: Height;
@@ -88,7 +91,7 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
   return { state: context.state, effects: context.effects };
 }
 
-/** Restores the fact that this validator has signed a stored vote or proposal. A vote is also counted. */
+/** Puts one of this validator's stored votes or proposals back into the state. If it is a vote, also tallies it. */
 function recall(context: StepContext, message: SlotMessage): void {
   const { round } = message;
   editHeight(context).own = [...context.state.current.own, message];

@@ -36,8 +36,9 @@ export function firstRoundOf(state: State): Round {
 }
 
 /**
- * True if a message is for a height above the tip, and its round is from an earlier era than this node's. Such a
- * message belongs to a branch of the chain that a revival has abandoned.
+ * True if a message is for a height above the tip, and its round is from an earlier era than this node's. (An era is a
+ * range of round numbers, and a revival can start a new era.) Such a message belongs to a branch of the chain that a
+ * revival has abandoned.
  */
 export const isGivenUp = (state: State, { height, round }: { readonly height: Height; readonly round: Round }) =>
   height >= state.current.height && round < firstRoundOf(state);
@@ -45,7 +46,7 @@ export const isGivenUp = (state: State, { height, round }: { readonly height: He
 /**
  * True if the certificate belongs to a branch that a revival has abandoned. The result is false for an attest
  * certificate at the revival's height, because a proposer may need that certificate to re-propose a block that was
- * attested in the previous era.
+ * attested before the revival.
  */
 export const isCertificateGivenUp = (state: State, certificate: Certificate): boolean =>
   isGivenUp(state, certificate) && !(certificate.type === "attest" && certificate.height === state.revival?.height);

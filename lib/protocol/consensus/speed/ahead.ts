@@ -29,7 +29,10 @@ export function commitEarlyForNextHeight(context: StepContext, { height, round, 
   emit(context, { type: "prove", height: height + 1, round: eraStart(round), seed: header.seedAfter });
 }
 
-/** Called when a height begins. Records the early commitment for that height, if it is proved and still valid. */
+/**
+ * Called when a height begins. If the early commitment for that height is proved and still valid, records it as the
+ * commitment of the height's first round.
+ */
 export function takeAhead(context: StepContext): void {
   const { ahead, current } = context.state;
   if (ahead?.height !== current.height || ahead.commitment === null) return;
@@ -47,9 +50,9 @@ const holds = ({ state, table }: StepContext, seed: Seed, { height, seat }: Chec
   seed === state.tip.seed && seat === state.seat && seat === committerOf(table, height, 0);
 
 /**
- * Call for each commitment that the host has proved. If it is the early commitment and its height has not begun, keeps
- * it in `state.ahead`. Returns false if the commitment must not be sent, because it was made for a previous block other
- * than the one that has become final.
+ * Call for each commitment that the runtime has proved. If it is the early commitment and its height has not begun,
+ * keeps it in `state.ahead`. Returns false if the commitment must not be sent, because it was made for a previous block
+ * other than the one that has become final.
  */
 export function settleEarlyCommitment(context: StepContext, commitment: CheckedCommitment): boolean {
   const { ahead, current } = context.state;

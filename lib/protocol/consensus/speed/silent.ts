@@ -42,7 +42,7 @@ export function awaitedMark(table: ChainConfig, state: State): SilentMark | unde
 
 /**
  * True if this validator skips silent leaders in round 0 too. A table with a clearing phase (a pause at the start of
- * each round) is meant for teaching, and waits for the deadline of round 0, unless the host has set `alwaysSkips`.
+ * each round) is meant for teaching, and waits for the deadline of round 0, unless the runtime has set `alwaysSkips`.
  */
 const isForSpeed = ({ params }: ChainConfig, { alwaysSkips }: State): boolean => alwaysSkips || params.clearingMs === 0;
 
@@ -50,8 +50,8 @@ const isForSpeed = ({ params }: ChainConfig, { alwaysSkips }: State): boolean =>
 export function isSkippingSilentLeader(table: ChainConfig, state: State): boolean {
   const { round, phase, enteredAtMs } = state.current;
   const mark = awaitedMark(table, state);
-  // A leader that was marked when the previous round failed may be running, with its vote merely late. This validator
-  // therefore waits out the clearing phase, in which that vote can still arrive and clear the mark.
+  // If the leader was marked as silent only when the previous round failed, its vote may merely be late. This validator
+  // then waits until the clearing phase ends, because that vote can still arrive and clear the mark.
   if (mark === undefined || (phase.clearing && mark.markedMs >= enteredAtMs)) return false;
   return roundInEra(round) > 0 || isForSpeed(table, state);
 }
@@ -110,9 +110,9 @@ const hasVoted = ({ current }: State, seat: Seat): boolean =>
 function addMark(context: StepContext, seat: Seat, round: Round): void {
   const { bySeat, current } = context.state;
   if (bySeat.silent.some((each) => each.seat === seat)) return;
-  // `returned` holds the tick (half of `roundMs`) at which a validator's silent mark was cleared while that validator
-  // was still catching up. The validator gets `LAG_TICKS_MAX` ticks to reach the tip before it can be marked again.
-  // With a new mark, the other validators would stop waiting for it, and it would fall behind again.
+  // If a validator's silent mark was cleared while it was still catching up, the validator is not marked again for
+  // `LAG_TICKS_MAX` ticks (a tick is half of `roundMs`), so that it can reach the tip. `returned` holds the tick of
+  // that clearing. A new mark would make the others stop waiting for the validator, which would fall behind again.
   if (tickOf(context) - (bySeat.returned?.get(seat) ?? -Infinity) <= LAG_TICKS_MAX) return;
   const [height, nowMs] = [current.height, context.now.monotonicMs];
   changeBySeat(context, { silent: [...bySeat.silent, { seat, height, markedMs: nowMs, toldMs: nowMs }] });
@@ -140,7 +140,7 @@ export function changeMark(context: StepContext, mark: SilentMark, change: Parti
   changeBySeat(context, { silent });
 }
 
-/** Clears the seat's silent mark, if it has one. Call for each vote or commitment of the seat. */
+/** Clears the record that this seat is silent, if there is one. Call for each vote or commitment from the seat. */
 export function unmarkSilent(context: StepContext, seat: Seat): void {
   const { silent } = context.state.bySeat;
   const mark = silent.find((each) => each.seat === seat);
@@ -150,13 +150,13 @@ export function unmarkSilent(context: StepContext, seat: Seat): void {
 }
 
 /**
- * A silent validator's mark is cleared if its Status is at most this many heights behind this node, however long ago
- * this node passed that height (see `noteLag`).
+ * If a silent validator's Status reports a height at most this far below this node's height, the validator no longer
+ * counts as silent. It does not matter how long ago this node was at the reported height (see `noteLag`).
  */
 const LAG_MAX = 16;
 /**
- * A silent validator's mark is also cleared if the height in its Status is recent: this node completed that height at
- * most this many ticks ago. The number of heights since then does not matter. A tick is half of `roundMs`.
+ * A validator also stops counting as silent if its Status reports a height that this node completed at most this many
+ * ticks ago, however many heights have followed. A tick is half of `roundMs`.
  *
  * After a block sync, the height that a validator reports is two round trips old. Four ticks allow for two round trips
  * of up to `roundMs` each. A validator with a longer round trip could not meet a deadline as a leader anyway.
@@ -164,8 +164,9 @@ const LAG_MAX = 16;
 const LAG_TICKS_MAX = 4;
 
 /**
- * The current time in ticks, where a tick is half of `roundMs`. Each silent mark lists the heights that this node has
- * recently completed (`passed`). With only one entry per tick, that list stays short however fast blocks are decided.
+ * The current time in ticks, where a tick is half of `roundMs`. For each silent validator, this node lists the heights
+ * that it has recently completed (`SilentMark.passed`). The list gets only one entry per tick, so it stays short
+ * however fast blocks are decided.
  */
 const tickOf = ({ table, now }: StepContext): number => Math.floor((2 * now.monotonicMs) / table.params.roundMs);
 
