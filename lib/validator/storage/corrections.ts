@@ -116,8 +116,8 @@ async function isNamedSet(reader: Reader, bytes: Bytes): Promise<boolean> {
     ["blocks", (await reader.lastKey("blocks", EVERYTHING)) ?? ""],
   ] as const) {
     const block = open(table, key, blockRecord, await reader.get(table, key));
-    // P40: the set's hash does not cover amended parameters, so they are checked separately. The block that changes the
-    // set has a hash of the parameters stamped into its seed. Other blocks cannot confirm them.
+    // P40: the set's hash does not cover amended parameters, so they are checked separately. Only the block that
+    // changes the set can confirm the parameters, because its `seedAfter` contains their hash.
     if (typeof block === "object" && block.header.seatsAfter === hash && provesParams(block.header.seedAfter, params))
       return true;
   }

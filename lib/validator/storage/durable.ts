@@ -32,7 +32,7 @@ import { type Committed, commitVotes, type Known } from "./voteCommit";
 import { createWriteSet, type WriteSet } from "./writeSet";
 
 export interface DurableOptions {
-  /** The sizes of the ID index. Tests pass smaller ones. */
+  /** The size parameters of the ID index's hash tables (runs.ts). Tests pass smaller values. */
   readonly shape?: Shape;
   /** The mean pause between writing two pieces of the disk reserve (reserve.ts). Tests pass a shorter one. */
   readonly reservePauseMs?: number;
@@ -222,8 +222,8 @@ async function lookUpSubmitted(memory: Memory, batches: readonly WriteBatch[]): 
 }
 
 /**
- * Adds rewritten records of transaction IDs to the ID index again. The rewrite may have corrected the block heights of
- * the IDs, and the index may still have the old heights in memory.
+ * Updates the ID index after these ID records were rewritten. The rewrite may have corrected the block heights of the
+ * IDs, and the index may still have the old heights in memory.
  */
 function indexAgain(index: IdIndex, records: readonly Placed[]): void {
   for (const { first, record } of records) index.add(first, { filled: record.filled, ids: unpackIds(record.ids) });

@@ -73,7 +73,7 @@ export interface Planned<T> {
  */
 export type Durability = "strict" | "relaxed";
 
-/** A method that fails rejects with a StorageError. */
+/** A transactional key-value database. If a method fails, it rejects with a StorageError. */
 export interface Engine {
   /** Set if no other tab or process can write to the same data. */
   readonly isAlone?: true;
@@ -92,7 +92,7 @@ export interface Engine {
    * A faster form of `write` that does not wait for a read first. It inserts the `fresh` records, whose keys must not
    * exist yet, and applies `changes`, with `strict` durability. This halves the round trips if each request of the
    * engine is a message to another process. An engine that would gain nothing omits the method.
-   * @param seen a record to read in the same transaction
+   * @param seen the database table and key of a record to read in the same transaction
    * @returns the value that `seen` had just before the write. If a key of `fresh` already exists, returns undefined and
    *   changes nothing.
    */

@@ -1,5 +1,5 @@
 /**
- * The format version of a store. It stops an older release from opening a store with records that the release would
+ * The format version of a store. It stops older software from opening a store with records that the software would
  * misread or wrongly ignore. To add such a kind of record, raise {@link STORE_FORMAT}, and write {@link needsFormat} in
  * the same database transaction as the record.
  *
@@ -11,7 +11,7 @@ import { numberKey, numberOf, within } from "./keys";
 import { flagRecord, put } from "./records";
 import { StorageError } from "./store";
 
-/** The highest version that this release reads. */
+/** The highest format version that this software release can read. */
 export const STORE_FORMAT = 1;
 /** The format version that a store needs once it holds the record of a fork (P24). */
 export const FORK_FORMAT = 1;

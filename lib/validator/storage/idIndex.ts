@@ -37,8 +37,8 @@ export interface IdIndex {
 /** Maximum number of attempts at one look-up. An attempt that finds a part of the index damaged rebuilds that part. */
 const ATTEMPTS_MAX = 8;
 /**
- * How many records of IDs one database read fetches while the index loads. 64 records hold at most 80 MiB of IDs, and
- * usually far less.
+ * The number of ID records that one database read fetches while the index loads. 64 records hold at most 80 MiB of IDs,
+ * and usually far less.
  */
 const BLOCKS_AT_ONCE = 64;
 
@@ -178,7 +178,7 @@ function setRuns(index: Index, runs: readonly Run[]): void {
   index.runs = runs.filter((run) => endOf(index.shape, run) > index.from);
 }
 
-/** Drops the in-memory entries and runs below this log position. */
+/** Drops from memory the IDs below log position `from`, and the runs that lie entirely below that position. */
 function forgetBelow(index: Index, from: number): void {
   if (from <= index.from) return;
   if (from > covered(index)) cutTail(index, from);

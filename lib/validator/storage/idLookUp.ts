@@ -57,7 +57,8 @@ export function suspectsOf(
 
 /**
  * Checks on disk whether each suspect is really in the log. A suspect is an ID that matched the Bloom filter of a run
- * (runs.ts), and may be a false positive. For each ID that is in the log, writes its newest occurrence into `places`.
+ * (runs.ts), and may be a false positive. For each ID that is in the log, writes the height and log position of its
+ * newest occurrence into `places`.
  * @returns the first suspect for which the run cannot be read, or undefined if all suspects were checked
  */
 export async function confirm(
@@ -110,8 +111,8 @@ async function lookUp(
   );
   for (const { suspect, spot } of hits) {
     const index = spot.first + spot.offset;
-    // The index names the record that held this ID when the ID was indexed. If that record was damaged, restore.ts may
-    // have split it into one record per block since. In that case, find the record by log position.
+    // `spot.first` is the key of the record that held this ID when the ID was indexed. If that record was damaged
+    // later, restore.ts may have split it into one record per block. In that case, find the record by log position.
     const found = spotIn(records.get(spot.first), spot) ?? (await recordsAt(reader, index, index + 1))[0];
     if (found === undefined) lost.push(index);
     else if (index > (places[suspect.at]?.index ?? -1) && idIn(found.record.ids, index - found.first) === suspect.id)

@@ -101,8 +101,8 @@ export function dropRunsBelow(engine: Engine, shape: Shape, logIndex: number): P
 }
 
 /**
- * Deletes a run after a look-up could not read this bucket of the run. The bucket is first read once more, and if that
- * read succeeds, the run is kept.
+ * Deletes a damaged run. Call this after a look-up has failed to read `bucket` of the run. This function reads the
+ * bucket again, and keeps the run if that read succeeds.
  */
 export const dropRun = (engine: Engine, run: RunId, bucket: number): Promise<void> =>
   engine.write(["runs", "buckets"], "relaxed", async (reader) => {

@@ -76,8 +76,9 @@ export function createIndexedDbEngine(database: IDBPDatabase<Schema>): IndexedDb
         await finish(transaction, changes, fresh);
         return { seen: await record };
       } catch (error) {
-        // Undefined tells the caller that a key of `fresh` already existed. It is also returned for an unexplained
-        // abort, because Chromium does not always say why it aborted a transaction during its commit.
+        // Return undefined if a key of `fresh` already existed (`ConstraintError`). Treat an unexplained abort
+        // (`AbortError`) the same way, because Chromium does not always say why it aborted a transaction during its
+        // commit.
         if (lost === undefined && error instanceof DOMException && UNDONE.includes(error.name)) return undefined;
         throw explain(error);
       }

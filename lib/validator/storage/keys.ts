@@ -39,7 +39,7 @@ export const certificateRecordKey = (certificate: Certificate): string =>
 
 export const blockKey = (height: Height, blockId: BlockId): string => `${numberKey(height)}/${blockId}`;
 export const tileRecordKey = (tier: number, column: number): string => `${numberKey(tier)}/${numberKey(column)}`;
-/** The key of a validator set. `from` is the first height that the set decides. */
+/** The key of a validator set. `from` is the first height at which the set is in effect. */
 export const setKey = (from: Height): string => `${SETS}/${numberKey(from)}`;
 export const SETS = "set";
 export const evidenceKey = (seat: Seat, height: Height): string => `${numberKey(seat)}/${numberKey(height)}`;

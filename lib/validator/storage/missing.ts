@@ -5,7 +5,8 @@ import type { Height } from "@/lib/protocol/chain/ids";
 import type { Span } from "@/lib/validator/records/blocks";
 
 /**
- * Returns the span of heights that await backfill, after the node has skipped the blocks between the tip and `until`.
+ * Extends the span of heights that await backfill by the blocks that the node skips: those above the tip and below
+ * `until`.
  */
 export const withSkipped = (missing: Span | null, tipHeight: Height, until: Height): Span => ({
   from: missing?.from ?? tipHeight + 1,

@@ -93,8 +93,9 @@ async function nextKept(reader: Reader, before: Kept, height: Height): Promise<K
 }
 
 /**
- * Returns the changes that delete the history from `before` up to `kept`. The ranges begin at `before` and not at 0,
- * because LevelDB, on which browsers build IndexedDB, scans every deleted key of a range until it compacts its files.
+ * Returns the changes that delete the history between its old start, `before`, and its new start, `kept`. The ranges
+ * begin at `before` and not at 0, because LevelDB, on which browsers build IndexedDB, scans every deleted key of a
+ * range until it compacts its files.
  * @param records the key range of the ID records to delete
  */
 export function removals(before: Kept, kept: Kept, records: Span, changes: readonly SetChange[]): Change[] {

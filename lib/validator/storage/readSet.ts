@@ -162,8 +162,8 @@ export async function loadReadSet(
 
 /**
  * P17: returns the changes that repair two records, if they are damaged: `revival` is removed, and `promised` is
- * overwritten with {@link DAMAGED_PROMISE}. Otherwise the validator would find the damage at every start, and go
- * through recovery each time. The loss is still on record, because the same write sets the flag `forgot`.
+ * overwritten with {@link DAMAGED_PROMISE}. Without this repair, the validator would find the damage at every start,
+ * and go through recovery each time. The loss is still on record, because the same write sets the flag `forgot`.
  */
 async function readMends(reader: Reader): Promise<Change[]> {
   const revival = open("marks", "revival", revivalRecord, await reader.get("marks", "revival"));

@@ -62,8 +62,8 @@ export interface CandidateRecord {
 }
 
 /**
- * The network ID of the genesis that this validator signed in one attempt at founding the table (P25). The record is
- * ignored if the validator has signed a genesis in a later attempt since.
+ * The network ID of the genesis that this validator signed in one attempt at founding the table (P25). If the validator
+ * has since acknowledged a later attempt, the record is ignored.
  */
 export interface PromisedNetwork {
   readonly attempt: number;

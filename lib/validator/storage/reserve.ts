@@ -23,7 +23,8 @@ const QUOTA_FRACTION = 0.05;
 const KEY = "reserve";
 /**
  * Matches a key whose presence shows that the whole reserve was written. Such a key is `reserve/a/0`, the filler record
- * that is written last, or `reserve/a`, the single record that earlier releases wrote. The same holds for `b`.
+ * that is written last, or `reserve/a`, the single record that earlier software releases wrote. A reserve may also use
+ * the prefix `reserve/b` instead of `reserve/a`.
  */
 const WHOLE = /^reserve\/[ab](\/0)?$/;
 /** The key range of all filler records. */
@@ -34,14 +35,17 @@ const RANDOM_BYTES = 2 ** 16;
 export interface Reserve {
   /** True from the moment a write finds the disk full until there is free space again. */
   isFull(): boolean;
-  /** Records that the write of a submission found the disk full. */
+  /** Marks the disk as full, without deleting the reserve. Call this if writing a submission fails with `quota`. */
   noteFull(): void;
   /**
    * Allocates the reserve if it does not exist. If the disk was full, checks whether there is again enough free space
    * for a whole reserve. Resolves to true if the reserve exists and the disk no longer counts as full.
    */
   keep(): Promise<boolean>;
-  /** Deletes the reserve to make space for a write that found the disk full. Returns false if it was already spent. */
+  /**
+   * Deletes the reserve to make space for a write that found the disk full. Returns false if there is no reserve to
+   * delete, because it was already deleted or could not be allocated.
+   */
   spend(): Promise<boolean>;
 }
 
@@ -83,9 +87,9 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
       await change({ type: "remove", table: "marks", range: within(side) });
       throw error;
     }
-    // Delete the old reserve. A reserve is written under one of two key prefixes, `reserve/a` or `reserve/b`. After two
-    // interrupted attempts, `old` has keys under both. Keep the keys under `side`, because the new pieces have
-    // overwritten those records.
+    // Delete the old reserve. A reserve is written under one of two key prefixes, `reserve/a` or `reserve/b`, and
+    // `side` is the new reserve's prefix. After two interrupted attempts, `old` has keys under both prefixes. Keep the
+    // keys under `side`, because the new pieces have overwritten those records.
     const replaced = old.filter((key) => !key.startsWith(side));
     await change(...replaced.map((key): Change => ({ type: "remove", table: "marks", range: only(key) })));
   }

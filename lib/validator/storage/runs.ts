@@ -150,8 +150,8 @@ export function forEachKey(bucket: Bucket, visit: (a: number, b: number) => void
 }
 
 /**
- * Sorts the entries of the buckets `from` into `count` new buckets. The new buckets are adjacent buckets of a run that
- * has `total` buckets in all. Each entry goes to the bucket that {@link bucketOf} gives for its key.
+ * Distributes the entries of the buckets in `from` among `count` new buckets. The new buckets are adjacent buckets of a
+ * run that has `total` buckets in all. Each entry goes to the bucket that {@link bucketOf} gives for its key.
  */
 export function redistribute(from: readonly Bucket[], count: number, total: number): Bucket[] {
   const into = Array.from({ length: count }, (): number[] => []);

@@ -26,7 +26,8 @@ const VERSION = 1;
 /**
  * Opens the database, and returns it with an engine on it.
  * @param whenNew called if the database does not exist yet. It must initialize the database or abort the upgrade.
- * @throws StorageError `blocked`, `quota`, `failed`, or `lost` if `whenNew` aborted.
+ * @throws StorageError `lost` if `whenNew` aborted, `newer` if the database's IndexedDB version is above
+ *   {@link VERSION}, or `blocked`, `quota`, `failed`.
  */
 export function connect(
   name: string,
@@ -64,7 +65,11 @@ export function connect(
   });
 }
 
-/** Opens a seat's store on its connected database. @throws StorageError `lost` if the signing key is gone. */
+/**
+ * Opens a seat's store on its connected database.
+ * @throws StorageError `lost` if the signing key is gone, `newer` if the store's format version is too high
+ *   (format.ts), or an error of the database or the journal.
+ */
 export async function openConnected(
   { engine, database }: { readonly engine: IndexedDbEngine; readonly database: IDBPDatabase<Schema> },
   options: SeatOptions,

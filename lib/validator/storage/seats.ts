@@ -1,7 +1,7 @@
 /**
  * The seats that are stored in this browser. Each seat has its own database, named after the schema, the room and the
- * signing key. Its database tables, key and initial metadata records are created in one transaction (P17). A new schema
- * gives a new name, so no database is upgraded while a tab uses it.
+ * signing key. A seat's database tables, key and initial metadata records are created in one transaction (P17). A new
+ * schema gives a new name, so no database is upgraded while a tab uses it.
  */
 
 import { deleteDB, type IDBPDatabase } from "idb";
@@ -35,8 +35,8 @@ export function seatName(roomCode: string, publicKey: Bytes): string {
 /**
  * Creates a seat.
  * @param publicKey the public key of the identity's signing key
- * @throws StorageError `conflict` if the seat already exists, or `blocked`, `quota`, `failed`. If the browser cannot
- * store this kind of key, `isKeyRefused` (keyRefusal.ts) is true for the error.
+ * @throws StorageError `conflict` if the seat already exists, or `blocked`, `newer`, `quota`, `failed`. If the browser
+ *   cannot store this kind of key, `isKeyRefused` (keyRefusal.ts) is true for the error.
  */
 export async function createSeat(
   identity: Identity,
@@ -64,7 +64,8 @@ export async function createSeat(
 
 /**
  * Opens an existing seat.
- * @throws StorageError `lost` if no seat has this name or its key is gone, or `blocked`, `quota`, `failed`.
+ * @throws StorageError `lost` if no seat has this name or its key is gone, `newer` if the seat needs a newer software
+ *   release, or `blocked`, `quota`, `failed`.
  */
 export async function openSeat(name: string, options: SeatOptions = {}): Promise<DurableStore> {
   const connected = await connect(name, options, (_, upgrade) => upgrade.abort());

@@ -31,7 +31,8 @@ export interface Identity {
   /** The VRF secret key, 32 bytes. It never leaves the worker. */
   readonly vrfSecret: Bytes;
   /**
-   * The node's role, fixed at creation. Only a `practice` seat may sign twice for one slot, to demonstrate such faults.
+   * The node's role. It is fixed at creation, except that a retired seat becomes an `observer` (P32). Only a `practice`
+   * seat may sign two conflicting messages, to demonstrate equivocation.
    */
   readonly purpose: "seat" | "practice" | "observer";
   readonly createdAtMs: number;

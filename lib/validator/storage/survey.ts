@@ -1,6 +1,6 @@
 /**
- * Reads the purpose and the size of a seat's database. It takes no lock and writes nothing, so the seat's validator may
- * be running.
+ * Describes a stored seat: its role, its table, its key's rights and the size of its database. These reads take no lock
+ * and write nothing, so they are safe while the seat's validator is running.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
@@ -48,9 +48,9 @@ export const surveySeat = ({ name, signingKey }: SeatName, journal: JournalConte
 const NO_PROMISE = -1;
 
 /**
- * Determines what rights the key has ({@link SeatSurvey.holds}). Of the records that decide this, only submitted
- * transactions can be in the journal. The promised genesis attempt, the genesis and the validator sets are always
- * written directly to the database.
+ * Determines what rights the key has ({@link SeatSurvey.holds}). The journal is searched only for submitted
+ * transactions. The other records that matter here are always written directly to the database: the genesis, the
+ * validator sets, and the latest attempt at a genesis that the validator has acknowledged.
  */
 async function holdingOf(
   key: PublicKey,
@@ -104,7 +104,10 @@ function maySeat(signingKey: PublicKey, { key, value }: Entry): boolean {
  */
 const RECORDS_MAX = 64;
 
-/** Adds up the bytes of all keys and values, because no browser reports the size of a single database. */
+/**
+ * Returns the size of a seat's database in bytes. It adds up the sizes of all keys and values, because no browser
+ * reports the size of a single database.
+ */
 export const measureSeat = (name: string, signal: AbortSignal): Promise<number> =>
   within(name, async ({ engine }) => {
     let bytes = 0;

@@ -42,7 +42,7 @@ export interface MemoryTables {
   promisedNetwork: NetworkId | null;
   signedGenesis: SignedGenesis | null;
   readonly slots: Map<string, SlotMessage>;
-  /** Keys of slots whose record is damaged. */
+  /** The keys of the damaged slots. A slot records what this validator signed for one height, round and kind. */
   readonly damaged: Set<string>;
   readonly certificates: Map<string, Certificate>;
   readonly candidates: Map<string, Candidate>;
@@ -112,7 +112,10 @@ export const copyTables = (tables: MemoryTables): MemoryTables => ({
 /** @throws StorageError `conflict` or `failed`, with nothing changed. */
 export const writeTo = (tables: MemoryTables, batch: WriteBatch): WriteResult => applyBatch(actOn(tables), batch);
 
-/** Simulates a damaged record of a slot: its message is lost, but the slot still counts as filled. */
+/**
+ * Simulates damage to a slot, the record of what this validator signed for one height, round and kind. The signed
+ * message is lost, but the slot still counts as filled.
+ */
 export function damageSlot(tables: MemoryTables, slot: Slot): void {
   const key = slotKey(slot);
   assert(tables.slots.delete(key), "only a slot that is filled can be damaged");
@@ -213,7 +216,7 @@ export function restoreIn(tables: MemoryTables, block: FinalBlock): void {
 
 const changesSet = ({ sets }: MemoryTables, height: Height): boolean => sets.some(({ from }) => from === height + 1);
 
-/** Drops the history before `kept`, which may lie beyond the tip. */
+/** Drops the history before `kept`, the new start of the stored history. That start may lie beyond the tip. */
 function keepFrom(tables: MemoryTables, kept: Kept): void {
   const { blocks, ids, heights, places, tiles } = tables;
   for (let height = tables.kept.height; height < kept.height && height <= blocks.length; height++)

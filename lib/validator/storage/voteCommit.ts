@@ -4,8 +4,9 @@
  * wait for that vote.
  *
  * The full commit (durable.ts) first reads the records that another tab may have changed. The fast path avoids that
- * extra round trip, because a vote depends on only two such records: its slot and the vote floor. The slot is filled
- * with an insert that fails if the record exists, and the floor is read in the same round trip as the write.
+ * extra round trip, because a vote depends on only two such records: its slot (the record of what this validator signed
+ * for that height, round and kind of vote) and the vote floor. The slot is filled with an insert that fails if the
+ * record exists, and the floor is read in the same round trip as the write.
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { WriteBatch, WriteResult } from "@/lib/validator/records/writes";

@@ -114,8 +114,8 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
     promisedAttempt: reads.promisedAttempt,
     signedGenesis: reads.signedGenesis,
     tip,
-    // Raising the vote floor deletes the votes below it. So if the floor's record is damaged, an empty slot may once
-    // have held a vote, and every slot counts as damaged.
+    // If the vote floor's record is damaged, every slot (the record of one vote) counts as damaged. Raising the floor
+    // deletes the votes below it, so while the floor is unknown, any empty slot may once have held a vote.
     slot: (slot: Slot) => (hasFloor ? writes.slots.get(slotKey(slot)) : "damaged"),
     fillSlot(message) {
       const key = slotKey(slotOf(message));
@@ -124,7 +124,7 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
     },
     lowerFloor: setFloor,
     markRevival: (revival) => changes.push(put("marks", "revival", revivalRecord, revival)),
-    // Also raise the format version, so that an older release refuses to open this store. That release would ignore the
+    // Also raise the format version, so that older software refuses to open this store. Such software would ignore the
     // fork record and go on voting.
     markFork: (fork) => changes.push(put("marks", "fork", forkRecord, fork), needsFormat(FORK_FORMAT)),
     markRequests({ setFrom, items, ignoringOlder, corrections }) {
@@ -133,7 +133,8 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
       if (corrections) changes.push(put("marks", "corrections", correctionsRecord, corrections));
     },
     raiseFloor(height) {
-      // Delete only the slots from the old floor upwards. The lower ones were deleted when the old floor was set.
+      // Delete only the vote records (slots) between the old floor and the new floor. The records below the old floor
+      // were deleted when that floor was set.
       const from = tables.voteFloor;
       setFloor(height);
       changes.push(remove("slots", between(from, height)));
@@ -240,7 +241,7 @@ function log({ changes, logged, pool }: OpenWriteSet, first: number, part: LogPa
   pool.settle(first, part);
 }
 
-/** Deletes the records of decided heights. */
+/** Deletes the certificates or candidate blocks at heights up to and including `through`, which are decided. */
 function forget(changes: Change[], table: TableName, keys: Set<string>, through: Height): void {
   const old = [...keys].filter((key) => numberOf(key) <= through);
   if (old.length > 0) changes.push(remove(table, between(Math.min(...old.map(numberOf)), through + 1)));

@@ -70,7 +70,7 @@ export interface Journal {
    * the last `turn`.
    */
   turn(): void;
-  /** The number of bytes appended since the last `turn`. */
+  /** The number of bytes appended to the current file, that is, since `turn` last switched files. */
   size(): number;
   close(): void;
 }

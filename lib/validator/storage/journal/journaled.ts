@@ -108,8 +108,8 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
   function wait(left = BUSY_WAITS): void {
     const busyFrom = journal.last() + BUSY_RECORDS;
     // The last wait has a random length, so that the validators move their changes to their databases at different
-    // times. Their timers all start at the same block, and if all were busy at once, no quorum could vote until they
-    // had finished.
+    // times. All validators start this timer at the same block. If they all wrote to their databases at once, no quorum
+    // could vote until those writes had finished.
     const delayMs = left > 1 ? MOVE_AFTER_MS : MOVE_AFTER_MS * Math.random();
     timer = setTimeout(() => (left > 1 && journal.last() >= busyFrom ? wait(left - 1) : tidy()), delayMs);
   }
@@ -312,27 +312,30 @@ async function recover(database: Engine, files: JournalFiles): Promise<Recovered
  * Starts an empty journal. The database must already have all changes.
  *
  * The files may still hold old records. For example, a process may have appended its first record, and crashed before
- * it told the database. New records will reuse the numbers of such records. The journal therefore gets a new checksum
- * secret, so that all old records fail their checksums and are never replayed.
+ * it set `mark.ahead` in the database. New records will reuse the numbers of such records. The journal therefore gets a
+ * new checksum secret, so that all old records fail their checksums and are never replayed.
  */
 function anew(files: JournalFiles, mark: Omit<JournalMark, "secret">): Recovered {
   const secret = crypto.getRandomValues(new Uint32Array(1))[0] as number;
   return { journal: continueJournal(files, secret, { number: mark.applied, file: 1 }), mark: { ...mark, secret } };
 }
 
-/** Returns the journal's changes that the database lacks, and whether votes may be lost even with those changes. */
+/**
+ * Returns the journal's changes that the database lacks. In the result, `forgot` is true if some of this validator's
+ * votes may still be missing after those changes are applied.
+ */
 function missingFrom(
   told: Told,
   mark: JournalMark,
   records: readonly JournalRecord[],
 ): { readonly changes: readonly Change[]; readonly forgot: boolean } {
   const changes = records.filter(({ number }) => number > mark.applied).flatMap((record) => record.changes);
-  // If the database has changed unexpectedly, the validator has run on it without the journal. The validator then votes
-  // only above all heights in the journal (P17), so the journal's votes are not needed. Replay only the submitted
-  // transactions.
+  // If the database no longer matches `mark`, the validator has run on the database without the journal. After such a
+  // run, the validator votes only at heights above all those in the journal (P17), so the journal's votes are not
+  // needed. Replay only the submitted transactions.
   if (!isUntouched(told, mark)) return { changes: changes.filter(isSubmission), forgot: told.forgot };
-  // A gap in the record numbers means that a record was lost. A number that occurs twice is harmless: release 1.0.0
-  // could leave an empty record behind and then reuse its number.
+  // A gap in the record numbers means that a record was lost. A number that occurs twice is harmless: version 1.0.0 of
+  // this software could leave an empty record behind and then reuse its number.
   const numbers = [...new Set(records.map(({ number }) => number))];
   const [first] = numbers;
   const isWhole = first !== undefined && first <= mark.applied + 1 && numbers.every((it, i) => it === first + i);

@@ -17,7 +17,7 @@ import { flagRecord, open, put } from "@/lib/validator/storage/records";
 export interface JournalMark {
   /** The initial value of the journal's checksums. See `continueJournal` in journal.ts. */
   readonly secret: number;
-  /** The number of the journal record up to which the database has all changes. */
+  /** A journal record number. The database has the changes of this record and of all earlier records. */
   readonly applied: number;
   /** True if the journal may hold records after `applied`. */
   readonly ahead: boolean;
@@ -53,8 +53,8 @@ export async function readTold(reader: Reader): Promise<Told> {
 
 /**
  * True if the database is still in the state that `mark` describes. A validator that runs without the journal does not
- * update `mark`. This check detects such a validator if the validator has appended a block, or has cleared the flag
- * `forgot` to resume voting.
+ * update `mark`. So if such a validator has appended a block, or has cleared the flag `forgot` to resume voting, the
+ * result is false.
  */
 export const isUntouched = ({ forgot, tip }: Told, mark: JournalMark): boolean =>
   forgot === isSaidForgotten(mark) && tip === mark.tip;
