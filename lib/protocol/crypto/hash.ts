@@ -44,8 +44,8 @@ export const sha256Hex = (bytes: Uint8Array): string =>
   nodeCrypto?.hash?.("sha256", bytes, "hex") ?? toHex(portable(bytes));
 
 /**
- * Encodes a tag as ASCII bytes. TextEncoder is a platform API, and the type checker forbids those in the
- * platform-independent code that calls this function.
+ * Encodes a tag as ASCII bytes. This function avoids TextEncoder, because its callers are platform-independent code, in
+ * which the type checker forbids platform APIs.
  */
 export function ascii(text: string): Bytes {
   const bytes = new Uint8Array(text.length);

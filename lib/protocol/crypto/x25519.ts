@@ -7,7 +7,10 @@ export const X25519_BYTES = 32;
 /** X25519 key exchange. Secrets and public keys have 32 bytes. Each call clamps the secret (RFC 7748 §5). */
 export interface X25519 {
   publicKey(secret: Bytes): Bytes;
-  /** Null if the result is all zeros, which happens exactly for public keys of small order (RFC 7748 §6.1). */
+  /**
+   * The shared secret, or null if it is all zeros. It is all zeros if and only if the public key has small order (RFC
+   * 7748 §6.1).
+   */
   sharedSecret(secret: Bytes, publicKey: Bytes): Bytes | null;
   /**
    * Converts an Ed25519 or VRF public key to an X25519 key, and prepares that key for many exchanges.
@@ -26,7 +29,7 @@ export interface X25519Peer {
   exchange(secret: Bytes): { readonly publicKey: Bytes; readonly shared: Bytes | null };
 }
 
-/** A peer without precomputed values. */
+/** An {@link X25519Peer} that keeps no precomputed values. */
 export const plainPeer = (dh: Omit<X25519, "peerOf">, publicKey: Bytes): X25519Peer => ({
   publicKey,
   exchange: (secret) => ({ publicKey: dh.publicKey(secret), shared: dh.sharedSecret(secret, publicKey) }),

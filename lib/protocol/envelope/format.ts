@@ -11,7 +11,7 @@ import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from "@/lib/protocol/crypto/ed25519
 import { ascii, HASH_BYTES, sha256, taggedHash } from "@/lib/protocol/crypto/hash";
 import { HPKE_OVERHEAD_BYTES } from "@/lib/protocol/crypto/hpke";
 
-/** The length of an envelope's seed. Each secret share of the seed has the same length. */
+/** The length of the seed from which an envelope's keys are derived, and of each secret share of that seed. */
 export const SHARE_BYTES = 32;
 const SEALED_SHARE_BYTES = SHARE_BYTES + HPKE_OVERHEAD_BYTES;
 
@@ -89,8 +89,8 @@ export const contextHash = (context: Context): Bytes =>
   taggedHash("rt/sealed/context/v1", contextCodec.encode(context));
 
 /**
- * The `info` input with which HPKE encrypts a seat's share. It binds the share to this seat, one-time key and context:
- * if a slot is copied to a place where any of them differs, the slot does not decrypt.
+ * The `info` input with which HPKE encrypts a seat's share. It binds the share to the seat, the envelope's one-time key
+ * and the context. If the encrypted share is copied to another seat, one-time key or context, it does not decrypt.
  */
 export const slotInfo = (context: Bytes, oneTimeKey: Bytes, seat: Seat): Bytes =>
   concatBytes(SLOT_LABEL, context, oneTimeKey, Uint8Array.of(seat));

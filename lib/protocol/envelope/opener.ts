@@ -53,7 +53,7 @@ export interface Progress {
   /** The number of published shares that match the envelope's share hashes. Opening takes `needed` such shares. */
   readonly shares: number;
   readonly needed: number;
-  /** The number of seats that have answered, with or without a share. */
+  /** The number of seats that have published an answer for the envelope, whether or not it held a valid share. */
   readonly answered: number;
 }
 
@@ -73,8 +73,8 @@ export interface Opener<Block extends OpenerBlock = OpenerBlock> {
   /** The height with which to call `addAnswers` next. Null if no envelope is waiting for answers. */
   wanted(): Height | null;
   /**
-   * Removes and returns the added blocks, oldest first. Stops at the first block in which an envelope is still waiting
-   * for answers.
+   * Removes and returns the added blocks, oldest first. If a block has an envelope that is still waiting for answers,
+   * that block and all later blocks stay in the opener.
    */
   take(): readonly OpenedBlock<Block>[];
   /** The progress of the waiting envelope with this ID; null if no such envelope waits. */
@@ -185,8 +185,8 @@ function count(p: Primitives, { blockId, table, openings, tallies }: Waiting, an
   const { seat, entries } = answer;
   const validator = table.validators[seat];
   if (answer.blockId !== blockId || validator === undefined) return;
-  // Verifying the answer's signature is expensive. So the answer is skipped unless it lists an envelope that is still
-  // waiting, and for which no valid share of this seat has been counted yet.
+  // Verifying the answer's signature is expensive. So verify it only if the answer lists a waiting envelope that still
+  // lacks a valid share from this seat.
   if (!entries.some(({ txId }) => tallies.get(txId)?.shares.has(seat) === false)) return;
   if (!p.verify(answerCheck(table.networkId, validator.signingKey, answer))) return;
   for (const { txId, share } of entries) {

@@ -1,7 +1,7 @@
 /**
- * Assembles the blocks of the current height: header and ids come from a proposal or a peer, transactions from the
- * mempool or by fetching. lib/validator/machine then validates a complete block and reports the result to the consensus
- * core (P8, P20). The assembly is plain data that only these functions change.
+ * Assembles the blocks of the current height. A block's header and transaction IDs come from a proposal or a peer. Its
+ * transactions come from the mempool, or are fetched. lib/validator/machine then validates a complete block and reports
+ * the result to the consensus core (P8, P20). The assembly is plain data that only these functions change.
  */
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, TxId } from "@/lib/protocol/chain/ids";

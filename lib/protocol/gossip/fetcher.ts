@@ -20,7 +20,10 @@ export interface Fetcher<Id extends string> {
    * order. So if an earlier request to the same peer still has no response, that earlier request is lost.
    */
   readonly answeredMs: Map<PeerId, number>;
-  /** For each peer, the recent interval between its deliveries, or between a request and its delivery. */
+  /**
+   * For each peer, how long its recent deliveries took. Each delivery is timed from its request or from the peer's
+   * previous delivery, whichever was later.
+   */
   readonly gapMs: Map<PeerId, number>;
   /**
    * The current stream. A stream is a series of transactions that an observer sends directly to all validators, without
@@ -62,9 +65,9 @@ interface Want {
 /** The minimum request timeout, after which the next holder is asked. It allows a few round trips on a bad link. */
 export const FETCH_RETRY_MS = 400;
 /**
- * Makes retries slower when many IDs are wanted. The retry interval quadruples with each attempt, up to this value
- * times the number of wanted IDs: for example, up to 3 seconds with 1,000 IDs. A few missing IDs are thus requested
- * again quickly, while the retries for thousands of slow or nonexistent IDs do not add up to megabytes.
+ * Limits the retry backoff in proportion to the number of wanted IDs. The retry interval quadruples with each attempt,
+ * up to this value times the number of wanted IDs: for example, up to 3 seconds with 1,000 IDs. A few missing IDs are
+ * thus requested again quickly, while the retries for thousands of slow or nonexistent IDs do not add up to megabytes.
  */
 const RETRY_PER_WANT_MS = 3;
 /** The maximum retry interval for an ID. */
@@ -81,30 +84,32 @@ export const DELIVERING_MAX_MS = 5_000;
  */
 export const BLOCK_DELIVERING_MAX_MS = 2_000;
 /**
- * Decides whether a peer that has paused is still delivering transactions. The peer counts as stopped once the pause is
- * `gaps` times the recent interval between its deliveries, or once the pause reaches `maxMs`. `maxMs` is the time that
- * two full messages take at 500 kbit/s.
+ * The pause after which a peer no longer counts as delivering transactions: `gaps` times the recent interval between
+ * its deliveries, but at least `FETCH_RETRY_MS` and at most `maxMs`. `maxMs` is the time that two full messages take at
+ * 500 kbit/s.
  */
 const QUIET = { gaps: 4, maxMs: 2_000 } as const;
 /** An observer's stream of transactions counts as ended once the observer has delivered nothing for this long. */
 const STREAM_GAP_MS = 200;
 /**
- * The fetcher may wait for an observer's stream to bring a block's transactions, instead of requesting them (see
- * {@link need}). If such a wait fails, the fetcher waits for no stream for this long. The distrust covers all peers,
- * because any peer can fake a stream and then return under a new identity.
+ * How long the fetcher distrusts streams, which are transactions that an observer sends unasked. Normally the fetcher
+ * may wait for a stream to bring a block's transactions (see {@link need}). After such a wait has failed, the fetcher
+ * requests missing transactions at once for this long. The distrust covers all peers, because any peer can fake a
+ * stream and then return under a new identity.
  */
 const STREAM_DOUBT_MS = 30_000;
 /** Ids that no block needs are dropped after this many requests. */
 const ATTEMPTS_MAX = 5;
 /**
- * The maximum number of wants that are charged to one peer: as many as one message holds, or about 1 MiB of memory. A
- * want is charged to the peer that announced it first. Further IDs are ignored, and the peer will announce them again.
- * Each peer has its own limit, so that a peer that announces invented IDs cannot crowd out the others (P23).
+ * The maximum number of wanted IDs per announcing peer: as many as one message holds, or about 1 MiB of memory. An ID
+ * counts towards the limit of the peer that announced it first. IDs over the limit are ignored, and the peer will
+ * announce them again. Each peer has its own limit, so that a peer that announces invented IDs cannot crowd out the
+ * others (P23).
  */
 const WANTS_PER_ANNOUNCER_MAX = 4_096;
 /**
- * The maximum number of holders per ID that are recorded from announcements. For an ID that a block needs, {@link due}
- * adds all connected peers one by one.
+ * The maximum number of holders (peers that may have an ID) that announcements can add for one ID. If a block needs the
+ * ID, {@link due} may exceed this limit, because it adds all connected peers one by one.
  */
 const HOLDERS_MAX = 8;
 
@@ -237,8 +242,8 @@ export function forgetNeeded<Id extends string>(fetcher: Fetcher<Id>): void {
 }
 
 /**
- * Stops fetching the IDs that this peer was the first to announce, except those that a block needs. If other peers have
- * also announced an ID, the fetcher requests it from those peers instead.
+ * Stops asking this peer for the IDs that it was the first to announce, except those that a block needs. If other peers
+ * have also announced such an ID, the fetcher requests it from them. Otherwise the fetcher drops the ID.
  */
 export function forgetAnnounced<Id extends string>(fetcher: Fetcher<Id>, peer: PeerId): void {
   if (!fetcher.announced.has(peer)) return;

@@ -12,7 +12,7 @@ import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
 
 export interface SentLog {
   readonly copies: Map<TxId | BlockId, Copy>;
-  /** The monotonic time at which a very slow link would have delivered everything. */
+  /** The monotonic time at which a very slow link would have delivered everything that was sent so far. */
   drainedAtMs: number;
   /**
    * When `copies` may be cleared. This is later than `drainedAtMs`, because the link may be even slower than assumed.
@@ -35,11 +35,15 @@ interface Copy {
 /** The assumed speed of a link, 200 kbit/s. That is the speed of one of five links that share an uplink of 1 Mbit/s. */
 const SLOW_BYTES_PER_MS = 25;
 /**
- * The estimated queueing time below which a sent transaction does not count as in transit. Such a transaction arrives
- * before the peer would request it. If the peer still requests it, the peer really lacks it, so this node responds.
+ * If a sent transaction's estimated time in the send queue is below this value, the transaction does not count as in
+ * transit, because it arrives before the peer would request it. A request for such a transaction shows that the peer
+ * really lacks it, so this node responds.
  */
 const QUEUED_MIN_MS = 150;
-/** The cap on the estimated queueing time. Without it, a fast link under load would seem to be hours behind. */
+/**
+ * The cap on the estimated queueing time. The estimate assumes a slow link, so without the cap, a fast and busy link
+ * would seem to have hours of data queued.
+ */
 export const QUEUED_MAX_MS = 15_000;
 /**
  * This node ignores a request for a transaction that it has already sent, while the transaction may be in transit. If
@@ -47,7 +51,7 @@ export const QUEUED_MAX_MS = 15_000;
  * sent again. For example, the peer may have dropped it because a buffer was full.
  */
 export const LOST_AFTER_MS = 3_000;
-/** P23: the maximum number of tracked copies, which take about 2 MB of memory per link. */
+/** P23: the maximum number of entries in a link's `copies`. That many entries take about 2 MB of memory. */
 const COPIES_MAX = 16_384;
 
 export const createSentLog = (): SentLog => ({
@@ -64,15 +68,16 @@ export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"],
   const queuedMs = Math.min(QUEUED_MAX_MS, Math.max(0, log.drainedAtMs - nowMs) + bytes / SLOW_BYTES_PER_MS);
   log.drainedAtMs = nowMs + queuedMs;
   const isRepeated = log.copies.has(id);
-  // The link's send queue is short, so do not ignore later requests for this ID. Still record the ID, so that a second
-  // sending is recognized as a repeat. The link may be slower than estimated if other links fill the shared uplink.
+  // The estimated send queue is short, so do not ignore later requests for this ID. Still record the ID, so that a
+  // second copy is recognized as a repeat. A repeat can happen if other links fill the shared uplink, which makes this
+  // link slower than estimated.
   if (queuedMs < QUEUED_MIN_MS) {
     remember(log.copies, id, { after, untilMs: nowMs, isRepeated }, COPIES_MAX);
     return;
   }
   log.keptUntilMs = log.drainedAtMs + QUEUED_MAX_MS;
-  // Ignore requests for this ID until it has probably arrived. If the ID had to be sent a second time, the link is
-  // probably slower than assumed, so wait twice as long.
+  // Ignore requests for this ID until the copy has probably arrived. If this copy is a repeat, the link is probably
+  // slower than assumed, so wait twice as long.
   const untilMs = nowMs + (isRepeated ? Math.min(QUEUED_MAX_MS, 2 * queuedMs) : queuedMs);
   remember(log.copies, id, { after, untilMs, isRepeated }, COPIES_MAX);
 }

@@ -136,8 +136,8 @@ function checkPlace({ height, index, position }: Receipt, own: Header): Finding 
 }
 
 /**
- * The JSON of a receipt's validator set changes. The table's parameters are left out of every change, except the one
- * whose parameters are needed to tell whether the transaction is an envelope (a sealed transaction).
+ * The JSON of a receipt's validator set changes. The changes omit the table's parameters, with one exception: if a
+ * change's parameters are needed to tell whether the transaction is sealed, that change keeps them.
  */
 export function receiptStepsJson(receipt: Placed) {
   const needed = sealingStep(receipt);
@@ -213,7 +213,7 @@ const paramsForm: Form<Params> = (value, at, unknownFields) => {
   return decoded.ok ? decoded.value : refuseForm(at, value, `parameters: ${decoded.error.detail}`);
 };
 
-/** The maximum number of validator set changes to parse. A receipt reaches its size limit before this number. */
+/** The maximum number of validator set changes to parse. A receipt with this many would exceed its size limit. */
 const STEPS_MAX = 1_000;
 
 const givenStep = fields<

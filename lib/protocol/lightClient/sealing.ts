@@ -18,13 +18,13 @@ export const sealingOf = (receipt: Placed): Pick<Params, "sealedMax"> =>
   sealingStep(receipt)?.params ?? receipt.sealed.genesis.params;
 
 /**
- * Finds the parameters that tell whether sealing was enabled for the transaction. Returns the last validator set change
- * before the transaction's block, which carries those parameters if the table was amended by then. Returns undefined if
- * the genesis parameters are enough.
+ * Finds the validator set change whose parameters tell whether sealing was enabled for the transaction. If the table
+ * was amended before the transaction's block, this is the last change before that block. Returns undefined if the
+ * genesis parameters are enough.
  */
 export function sealingStep({ sealed: { genesis }, steps, height, tx }: Placed): SeatStep | undefined {
-  // The genesis parameters suffice in two cases: they enable sealing, which no amendment can turn off again, or the
-  // transaction would not be an envelope even with sealing enabled.
+  // The genesis parameters suffice if they already enable sealing, because no amendment can turn sealing off. They also
+  // suffice if the transaction would not be an envelope even with sealing enabled.
   if (genesis.params.sealedMax || !isEnvelope({ sealedMax: 1 }, tx)) return undefined;
   const step = steps.findLast(({ header }) => header.height < height);
   return step && isStamped(step.header.seedAfter) ? step : undefined;

@@ -1,6 +1,7 @@
 /**
- * Verifies a chain's validator set changes (P30). A set may certify only blocks at or above the first height that it
- * decides. The certified header's `seatsAfter` must be the hash of that set or of the set that replaces it.
+ * Verifies a chain's validator set changes (P30). Each set takes effect at a height (`from`), and may certify only
+ * blocks at or above that height. The certified header's `seatsAfter` must be the hash of the certifying set or of the
+ * set that replaces it.
  */
 import { err, ok, type Result } from "@/lib/base/result";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
@@ -13,9 +14,9 @@ import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { checkForm, checkSignatures } from "./certificate";
 
 /**
- * P40: whether a step (a validator set change) of an amended table must include the parameters that apply after it. It
- * is "optional" for receipts, which usually omit them. After a step without parameters, the resulting configuration has
- * the correct validators, but its `params` may be wrong.
+ * P40: whether each step (validator set change) of an amended table must include the table's parameters as they are
+ * after that step. Receipts usually omit the parameters, so they are verified with "optional". If a step omits them,
+ * the resulting configuration has the correct validators, but its `params` may be wrong.
  */
 export type StepParams = "required" | "optional";
 

@@ -43,7 +43,10 @@ export function seatedFrom({ tables }: KnownSets, { from, validators }: ChainCon
   return tables[former + 1]?.from ?? from;
 }
 
-/** Adds one validator set change to the known sets. Returns an error unless the latest known set has signed it. */
+/**
+ * Adds one validator set change to the known sets. Returns an error if the change is invalid, for example if the latest
+ * known set has not signed the change.
+ */
 export async function afterStep(
   known: KnownSets,
   step: SeatStep,

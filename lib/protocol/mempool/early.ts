@@ -21,7 +21,7 @@ export type Early = Map<PeerId, Held>;
 
 interface Held {
   readonly arrivals: Map<TxId, Arrival>;
-  /** The held transactions by the predecessor that they wait for. */
+  /** For each awaited predecessor, the held transactions that wait for it. */
   readonly successors: Map<TxId, Set<TxId>>;
   /** The held transactions that wait only for room in the lane. */
   readonly ready: Set<TxId>;
@@ -32,9 +32,9 @@ interface Held {
    */
   readonly orphans: Set<TxId>;
   /**
-   * The gaps. A gap is a predecessor that the mempool has received from another peer, but not yet from this peer. The
-   * held transactions need this peer's own copy. Gaps are tracked here, because the fetcher does not request
-   * transactions that the mempool already has.
+   * The gaps. A gap is a predecessor that the mempool has received from another peer, but not yet from this peer. Its
+   * held successors cannot enter the lane until this peer delivers it too. Gaps are tracked here, because the fetcher
+   * does not request transactions that the mempool already has.
    */
   readonly gaps: Set<TxId>;
   bytes: number;
@@ -43,7 +43,7 @@ interface Held {
 export interface Arrival {
   readonly id: TxId;
   readonly tx: Transaction;
-  /** The predecessor; null if there is none. */
+  /** The ID of the transaction's predecessor, which must enter the lane first; null if there is none. */
   readonly after: TxId | null;
   readonly isAfterFinal: boolean;
   /** True if the sender claims that it has sent the transaction to every validator. */
@@ -64,8 +64,9 @@ const HELD_LIMITS = LANE_LIMITS.other;
 const GAP_LIMITS = { txs: 1_024, bytes: 256 * 1024 } as const;
 
 /**
- * Adds a transaction that is not final to the mempool, or holds it. Call {@link release} afterwards.
- * @returns `full` if the lane or the buffer has no room for it
+ * Adds a transaction that is not final to the mempool. If the transaction cannot enter its lane yet, holds it in the
+ * peer's buffer. Afterwards, call {@link release} to move any unblocked transactions into their lanes.
+ * @returns `full` if the lane or the buffer has no room for the transaction
  */
 export function offer(
   pool: Pool,
@@ -118,7 +119,7 @@ function sourceOf({ lanes }: Pool, from: PeerId, laneId: LaneId, { id, after }: 
   return { from, chain: after === null ? id : ((lane?.queue.get(after) ?? lane?.passed.get(after))?.chain ?? null) };
 }
 
-/** Marks the held successors of a transaction as ready, after the link has delivered that transaction in order. */
+/** Call when the peer has delivered `id` in order. Marks the held transactions that waited for `id` as ready. */
 function wake(early: Early, from: PeerId, id: TxId): void {
   const held = early.get(from);
   if (held === undefined) return;
@@ -189,8 +190,8 @@ const createHeld = (): Held => ({
 
 /**
  * Drops a peer's buffer and forgets which transactions its link has delivered. Called when the peer has lost its
- * mempool. The peer may accept its transactions again in a different order, so no new transaction may continue the old
- * order.
+ * mempool. The peer may then accept the same transactions again in a different order, so a transaction that it
+ * delivered earlier must no longer count as a delivered predecessor.
  */
 export function forgetOrder(pool: Pool, early: Early, from: PeerId, lane: LaneId): void {
   early.delete(from);

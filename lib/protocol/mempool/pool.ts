@@ -16,7 +16,7 @@ import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 
-/** A validator's lane is named by its signing key, so that it does not pass to the next owner of the seat. */
+/** A validator's lane is named by its signing key, so that the next holder of the seat does not inherit the lane. */
 export type LaneId = "own" | GuestLane | AnswerLane | `seat ${string}`;
 export type AnswerLane = `answers ${PublicKey}`;
 export type GuestLane = `guest ${number}`;
@@ -36,7 +36,8 @@ interface Bringer {
 }
 
 /**
- * The lane for a peer's transactions. If the peer has disconnected in the meantime, they enter the first observer lane.
+ * The lane for a peer's transactions. If the peer has disconnected (`peer` is undefined), the result is the first
+ * observer lane.
  */
 export const laneOf = (peer: Bringer | undefined): Exclude<LaneId, "own"> =>
   peer === undefined ? "guest 0" : peer.seat === null ? peer.guestLane : `seat ${peer.key}`;
@@ -57,9 +58,9 @@ export const isOfAnswers = (lane: LaneId): lane is AnswerLane => lane.startsWith
 /** How a transaction has entered a lane. */
 export interface Source {
   /**
-   * The peer that delivered the transaction. A successor, which names this transaction as its predecessor, enters the
-   * lane only if the same peer delivers the successor too. Null if this entry lets no successor enter, whichever peer
-   * delivers it.
+   * The peer that delivered the transaction. A later transaction that names this transaction as its predecessor may
+   * enter the lane only if it comes from the same peer. If the value is null, no peer's transaction may enter the lane
+   * with this predecessor.
    */
   from: PeerId | null;
   /**
@@ -89,7 +90,7 @@ export interface Pooled extends Source {
    * or has named it as another transaction's predecessor. See {@link sendingLane}.
    */
   isSent: boolean;
-  /** When this node first sent or announced its own transaction, on the monotonic clock. */
+  /** When this node first tried to forward the transaction to its peers, on the monotonic clock. */
   forwardedAtMs?: number | undefined;
   /**
    * True if another lane already had the transaction. Until the transaction leaves the pool, its bytes count only
@@ -116,11 +117,12 @@ export interface Pool {
 /** One lane of the pool. A Map preserves insertion order, so it is a queue with removal from the middle. */
 interface Lane {
   readonly queue: Map<TxId, Pooled>;
-  /** The total size of the lane's transactions, excluding copies. */
+  /** The total size of the lane's transactions, excluding those that were already in another lane (`isCopy`). */
   bytes: number;
   /**
-   * The number of this lane's transactions that another lane had first (`isCopy`). These copies have a separate limit,
-   * so that a sender that forwards a large backlog still has room for the transactions of its own clients.
+   * The number of copies in this lane: transactions that were already in another lane when they entered (`isCopy`).
+   * Copies have a separate limit, so that a sender that forwards a large backlog still has room for the transactions of
+   * its own clients.
    */
   copies: number;
   /** The oldest and the newest of the ordered transactions in the queue. */
@@ -165,8 +167,8 @@ export const createPool = (): Pool => ({
 export type Added = "added" | "duplicate" | Rejection;
 
 /**
- * Estimates how many more transactions fit into a peer's lane, from the average size of those that the lane holds. The
- * node need not fetch more than that.
+ * Estimates how many more transactions fit into a peer's lane, from the average size of the transactions in the lane.
+ * The node need not request more than this number from the peer.
  */
 export function roomIn({ lanes }: Pool, lane: Exclude<LaneId, "own">): number {
   const { queue, bytes, copies } = lanes.get(lane) ?? createLane();
@@ -323,14 +325,15 @@ export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined
 }
 
 /**
- * True if a receiver that follows predecessors backwards from `end` reaches every earlier transaction that this lane
- * relays. Only then may the lane's next transaction name `end` as its predecessor.
+ * True if a receiver that follows predecessors backwards from `end` reaches every earlier relayed transaction of this
+ * lane. Only then may the lane's next transaction name `end` as its predecessor.
  *
- * If `end` is in two lanes, this node may take its predecessor from the other lane (see `sendingLane`). The other lane
- * must then contain this lane's relayed transactions up to `end`, in the same order.
+ * If `end` is in two lanes, this node may take the predecessor of `end` from the other lane (see `sendingLane`). The
+ * other lane must then contain this lane's relayed transactions up to `end`, in the same order.
  *
- * The comparison covers the lanes from the front, and not just the last few transactions. A transaction that is in both
- * lanes can become final early, and the chain of predecessors then no longer leads through it to the earlier ones.
+ * The two lanes are compared from the front, because comparing the last few transactions is not enough. If a
+ * transaction that is in both lanes becomes final early, the chain of predecessors breaks at that transaction, and no
+ * longer reaches the transactions before it.
  */
 function isCovered(pool: Pool, laneId: LaneId, end: TxId): boolean {
   const otherId = sendingLane(pool, end);
@@ -441,7 +444,7 @@ function drop(pool: Pool, id: TxId): void {
   pool.unwritten.delete(id);
 }
 
-/** @returns the size of the transaction */
+/** Removes a transaction from one lane, and returns the transaction's size in bytes. */
 function leave(pool: Pool, laneId: LaneId, id: TxId): number {
   const lane = laneIn(pool, laneId);
   const { bytes, from, chain, previous, next, isCopy } = queued(lane, id);

@@ -6,7 +6,10 @@ import { answerQueues, copiesOf, isGuest, isOfAnswers, type LaneId, type Pool, t
 interface Limits {
   readonly txs: number;
   readonly bytes: number;
-  /** Limits one kind of transaction, such as sealed ones: a block takes at most `max` for which `has` is true. */
+  /**
+   * A limit on one kind of transaction, such as sealed transactions. `has` tells whether a transaction is of that kind,
+   * and a block takes at most `max` of them.
+   */
   readonly capped?: { readonly max: number; readonly has: (tx: Transaction) => boolean } | undefined;
 }
 
@@ -23,8 +26,8 @@ const ANSWERS_LAST_EVERY = 4;
  * does not fit, the block takes nothing more from its lane, which preserves the lane's order. Transactions that the
  * block already has from other lanes are skipped.
  *
- * The answer lanes have the first turns. Like any lane, each gets only one turn per cycle, so a faulty validator's
- * answers cannot crowd out other lanes.
+ * The lanes of answers (validators' decryption shares) normally have the first turns. Like any lane, each gets only one
+ * turn per cycle, so a faulty validator's answers cannot crowd out other lanes.
  * @param rotation selects the lane that goes first. For fairness, it should change from block to block.
  */
 export function takeFromPool(pool: Pool, limits: Limits, rotation: number): Pooled[] {
@@ -61,8 +64,8 @@ function takeInTurns(pool: Pool, limits: Limits, turns: Turn[]): Pooled[] {
 }
 
 /**
- * A proposer fills a block round-robin, and takes one transaction per turn in each cycle. A turn is the list of the
- * lanes that share it: one lane, or the lanes of all observers. The first lane in the list supplies the next
+ * One turn in the round-robin with which a proposer fills a block: the list of the lanes that share the turn. That is
+ * either a single lane, or the lanes of all observers. In each cycle, the first lane in the list supplies one
  * transaction, and then moves to the end of the list.
  */
 type Turn = Iterator<Pooled, undefined>[];
@@ -85,8 +88,8 @@ function turnsOf(pool: Pool, rotation: number): Turn[] {
 
 /**
  * Iterates over a validator's lane, and skips the transactions that are also in an observer's lane. The validator has
- * only forwarded those, and they should not delay the transactions of its own clients. If a later transaction of the
- * lane must stay behind a skipped transaction, the skipped transaction is yielded after all, just before the later one.
+ * only forwarded those transactions, so they should not delay the transactions of the validator's own clients. If a
+ * later transaction must follow a skipped transaction, this function yields the skipped transaction first.
  */
 function* withoutForwarded(pool: Pool, entries: Iterable<Pooled>): Generator<Pooled, undefined> {
   const omitted = new Map<TxId, Pooled[]>();

@@ -42,7 +42,7 @@ export function leafHashesOf(ids: readonly string[]): readonly Bytes[] {
   return leaves;
 }
 
-/** SHA-256(0x01 ‖ left ‖ right) of two 32-byte hashes: 32 bytes. */
+/** The 32-byte hash of an inner node: SHA-256(0x01 ‖ left ‖ right). Each child is a 32-byte hash. */
 export function nodeHash(left: Uint8Array, right: Uint8Array): Bytes {
   assert(left.length === HASH_BYTES && right.length === HASH_BYTES, "the children of a node are hashes");
   nodeInput.set(left, 1);

@@ -124,7 +124,7 @@ function curveOf(call: Call): WasmCurve {
 
 /**
  * After this many key exchanges with one peer, a lookup table is built from the peer's key, which makes later exchanges
- * faster. Building the table takes about as long as it saves in this many exchanges.
+ * faster. This number is about the break-even point: the time saved in this many exchanges pays for building the table.
  */
 export const TABLE_AFTER_USES = 40;
 
