@@ -40,7 +40,7 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
     if (queue.length > 0) drive(context);
   }
   // Next, run pruning and the download of old blocks. Both come after the steps above, because by now the tip has
-  // stopped moving for this input, and the features know which blocks they need.
+  // stopped moving for this input, and the optional features (features.ts) know which blocks they need.
   pumpPruning(context);
   pumpHistory(context);
   // A node that has just started defers submissions (mempool/hold.ts). End that hold before `admitWaiting`, so that the

@@ -35,7 +35,10 @@ export interface Tables {
   readonly promisedAttempt: number;
   readonly signedGenesis: SignedGenesis | null;
   readonly tip: TipMark | null;
-  /** Returns the slot's message, or `damaged` if the slot is filled but its record is unreadable. */
+  /**
+   * Returns the message that this validator signed for one height, round and kind (a vote slot). Returns `damaged` if
+   * the slot is filled but its record is unreadable.
+   */
   slot(slot: Slot): SlotMessage | "damaged" | undefined;
 
   fillSlot(message: SlotMessage): void;
@@ -150,8 +153,9 @@ const anchorOf = ({ header }: FinalBlock, skipped: LogPart = NO_IDS): Kept => ({
 });
 
 /**
- * P16: fills the slot if it is empty, and returns the message that the slot holds. Returns null if the message's height
- * is below the vote floor, the lowest height at which this validator may still vote.
+ * P16: stores the message if its vote slot (height, round and kind) is empty, and returns the message that the slot
+ * then holds. Returns null if the message's height is below the vote floor, the lowest height at which this validator
+ * may still vote.
  */
 function getOrPut(tables: Tables, message: SlotMessage): SlotMessage | null {
   if (message.height < tables.voteFloor) return null;

@@ -6,8 +6,8 @@
 import type { Bytes } from "@/lib/base/bytes";
 
 /**
- * Bits set per key. This is near the optimum for filters of 10 to 16 bits per key, which give 0.85 % to 0.06 % false
- * positives.
+ * The number of bits that each key sets. This is near the optimum for a filter whose size is 10 to 16 bits per key. At
+ * those sizes, the false positive rate is 0.85 % to 0.06 %.
  */
 const HASHES = 8;
 

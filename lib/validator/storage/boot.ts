@@ -47,7 +47,7 @@ import { type BootImage, type Identity, StorageError } from "./store";
 
 export interface Birth {
   readonly identity: Identity;
-  /** False if the identity is not the one that this store was created with, or if the creation never finished. */
+  /** True if the store was created with this identity, and the creation finished. */
   readonly whole: boolean;
 }
 

@@ -26,8 +26,8 @@ const GAP_MS = { perTx: 5, most: 20 };
  */
 const WRITE_RATE: TokenRate = { burst: 100, perSecond: 1_000 / GAP_MS.perTx };
 /**
- * How many messages a write counts as in `WRITE_RATE` if it has a transaction that is too large to send unasked. That
- * transaction takes three messages: the announcement of its ID, the peer's request, and the response. The fourth
+ * The cost of a write in `WRITE_RATE`, in messages, if one of its transactions is so large that the node announces only
+ * the ID. That transaction takes three messages: the announcement, the peer's request, and the response. The fourth
  * message carries the write's small transactions.
  */
 const ANNOUNCED_COST = 4;
@@ -106,7 +106,8 @@ export const ownPushedBytesMax = ({ pool }: NodeState, unwrittenBytes = 0): numb
 
 /**
  * Sets the earliest time of the next write. Call this function when a write of submissions begins. The next write waits
- * for the longer of two delays: the delay for the rate of submissions, and the delay for the CPU load.
+ * for the longer of two delays: one grows with the rate of submissions (`GAP_MS`), and the other with the CPU load
+ * (`gatherMs`).
  */
 export function delayNextWrite(node: NodeState, txs: readonly Transaction[], nowMs: number): void {
   const sizes = txs.map(encodedTxBytes);

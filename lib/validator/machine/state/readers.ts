@@ -14,7 +14,8 @@ import type { Neighbour, NodeState } from "./state";
  */
 export function onTurnedAway(node: NodeState, nowMs: number, atMs?: number): void {
   if (node.core.seat !== null) return;
-  // The default time is at least the tip's timestamp, because this machine's clock may be behind the table's clock.
+  // If `atMs` is not given, use the later of the current time and the tip's timestamp, because this machine's clock may
+  // be behind the table's clock.
   node.turnedAwayMs = Math.max(node.turnedAwayMs ?? 0, atMs ?? Math.max(nowMs, node.core.tip.timestampMs));
 }
 
@@ -72,9 +73,9 @@ export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
     if (effect.type !== "serveRange" && effect.type !== "serveCertificate") return [effect];
     if (isReader(effect.to)) return [effect];
     const until = seatedUntil(node, node.peers.get(effect.to));
-    // A former validator that may not read gets no Status messages, so only a certificate can tell it how far to sync.
-    // If that peer asks about any height before it lost its seat, send the certificate of the last height at which it
-    // had the seat.
+    // A former validator without read access gets no Status messages, so only a certificate can tell it how far to
+    // sync. If that peer asks about a height at which it still had its seat, or an earlier one, send the certificate of
+    // the last height at which it had the seat.
     if (effect.type === "serveCertificate") return effect.height < until ? [{ ...effect, height: until - 1 }] : [];
     return "count" in effect && effect.from < until
       ? [{ ...effect, count: Math.min(effect.count, until - effect.from) }]

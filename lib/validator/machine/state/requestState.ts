@@ -14,7 +14,7 @@ import type { Request } from "@/lib/validator/records/requests";
 
 export interface Requests {
   readonly release: string;
-  /** The motions that this node's operator has requested, by motion ID. */
+  /** This operator's motions (requests to change the parameters or to remove a validator), by motion ID. */
   readonly motions: Map<string, HeldMotion>;
   /**
    * The amendments that this validator has signed. They can become final even after the operator has withdrawn the
@@ -28,9 +28,9 @@ export interface Requests {
    */
   isPromising: boolean;
   /**
-   * Limits how far ahead a revival may restart the table. This validator refuses a revival plan whose round is too
-   * high, because a height has only a finite number of rounds. Each revival request from the operator raises the limit
-   * (requests/reviving.ts).
+   * Limits how far ahead a revival may restart the table. The value serves both as a round number and as a number of
+   * eras (ranges of round numbers). This validator refuses a revival plan whose round is too high, because a height has
+   * only a finite number of rounds. Each revival request from the operator raises the limit (requests/reviving.ts).
    */
   reach: number;
   /** The wall-clock time at which each request ends, by {@link requestIdOf}. */
@@ -39,16 +39,16 @@ export interface Requests {
   isChanged: boolean;
   /** The number of writes of requests that are not durable yet. */
   writes: number;
-  /** The standing that this node last announced to its peers; null if it has announced none. */
+  /** The last standing (the message that announces the operator's requests) that this node sent; null if none. */
   told: Standing | null;
   /**
    * Limits how often the node announces a new standing (the message with its operator's requests) when only the vouches
    * have changed ({@link VOUCH_NEWS_RATE}).
    */
   readonly vouchNews: TokenBucket;
-  /** True while `vouchNews` delays the announcement of a standing. */
+  /** True while the rate limiter `vouchNews` delays the announcement of changed vouches. */
   isVouchHeld: boolean;
-  /** True if a request, a peer or a peer's standing has changed during this input. */
+  /** True if this input has changed a request, a peer, or the requests that a peer has announced (its standing). */
   needsReview: boolean;
 }
 

@@ -41,8 +41,9 @@ import { createSeatingState, type SeatingState } from "./seatingState";
 import { createUnstored, type Unstored } from "./unstored";
 
 /**
- * Most handlers read `table`, `core`, `log`, `pool` and `peers`. Most other fields are groups that belong to one
- * subfolder. Handlers change this state in place, except for `core`, which the consensus core replaces.
+ * The whole state of a running node. Most handlers read `table`, `core`, `log`, `pool` and `peers`. Most other fields
+ * are groups that belong to one subfolder. Handlers change this state in place, except for `core`, which the consensus
+ * core replaces.
  */
 export interface NodeState {
   /** The table's configuration with the current validator set. Replaced when the set changes (P28). */
@@ -87,13 +88,13 @@ export interface NodeState {
   latenessMs: number;
   /**
    * P18: the evidence against each signing key. `heights` are the heights of the stored evidence. Once the limit on
-   * stored evidence is reached, further evidence is reported but not stored. `countedAt` is the last height of such
-   * evidence.
+   * stored evidence is reached, the node reports further evidence without storing it. `countedAt` is the height of the
+   * last evidence that was only reported.
    */
   readonly accused: Map<PublicKey, { readonly heights: Set<Height>; countedAt: Height }>;
   readonly seating: SeatingState;
   readonly answering: Answering;
-  /** The state of the execution feature. Present only on a table with state certificates. */
+  /** The state of Ethereum execution. Present only if the validators execute an Ethereum chain and sign its states. */
   execution?: Execution;
 }
 
@@ -177,9 +178,9 @@ export interface CatchUpState {
 /** The latest finalized blocks, and the state of their writes to the store. Owned by `sync/finalize.ts`. */
 export interface FinalizedState {
   /**
-   * The tip's height as of the last time that the node was not catching up by sync. Former validators can still sign a
-   * conflicting block for an old height. Up to this height, the node ignores such a block instead of halting on a fork
-   * (P34).
+   * The height that the tip had when this node was last up to date, meaning not catching up by sync. Former validators
+   * can still sign a conflicting block for an old height. If such a block is at or below `settledHeight`, the node
+   * ignores the block instead of halting on a fork (P34).
    */
   settledHeight: Height;
   /**
@@ -202,7 +203,7 @@ export interface Neighbour {
   seat: Seat | null;
   /** The peer's signing key; null for an observer. */
   readonly key: PublicKey | null;
-  /** The peer's session key, as proved in the link's handshake; null if the host has not reported that key. */
+  /** The peer's session key, as proved in the link's handshake; null if the runtime has not reported that key. */
   readonly session: string | null;
   /**
    * The key whose ownership the peer has proved on this link; null before such a proof. The peer may submit with this
@@ -273,8 +274,9 @@ export const AHEAD_PER_PEER_MAX = 64;
  * peer to check whether it is already finalized. At the limit, further transactions from that peer are not added to the
  * mempool. They are not lost, because pending transactions are announced again periodically.
  *
- * Every 32 KiB of a lookup counts as one more lookup, so the limit allows 16 MiB of transactions. One submitting node
- * can have that much pending, and a validator that reconnects requests all of it at once.
+ * A lookup counts once more for every 32 KiB of IDs and transactions that wait for its result, so the limit allows
+ * 16 MiB of transactions. One submitting node can have that much pending, and a validator that reconnects requests all
+ * of it at once.
  */
 export const LOOK_UPS_PER_PEER_MAX = 512;
 /** How many IDs of finalized blocks are held in memory (`recentIds`). */

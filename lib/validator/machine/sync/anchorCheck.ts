@@ -34,8 +34,8 @@ export interface Checked {
 }
 
 /**
- * Returns the configuration that decides `height`. It comes from the last of the peer's `steps` below that height, or
- * from the node's own validator sets if there is no such step.
+ * Returns the configuration with the validator set that decides `height`. `steps` are the set changes that the peer has
+ * sent. The set comes from the last change below `height`, or from the node's own sets if there is no such change.
  */
 function tableWith(node: NodeState, steps: readonly SeatStep[], height: Height): ChainConfig {
   const step = steps.findLast(({ header }) => header.height < height);
@@ -159,9 +159,9 @@ export function judgeAnchor(
 }
 
 /**
- * P34: true if the block that contains this validator set change is known to be on the node's chain. A change at or
- * above the checkpoint always counts. A change below the checkpoint counts only if its block is a known ancestor of the
- * checkpoint, because former validators can sign a different block that results in the same set.
+ * P34: true if the block that contains this validator set change is known to be on the node's chain. For a change at or
+ * above the checkpoint, that is always so. Below the checkpoint, the block must be a known ancestor of the checkpoint,
+ * because former validators can sign a different block that results in the same set.
  * Call this function only for a change that came with an anchor that is on the node's chain.
  */
 export const isConfirmed = ({ checkpoint, catchUp }: NodeState, { certificate }: SeatStep): boolean =>

@@ -185,8 +185,8 @@ function onMissingUnserved(context: Context, { awaited }: Job): void {
   // honest. The only validator of a table is exempt, because it has no other validator to ask.
   const isOnlyValidator = core.seat !== null && table.validators.length === 1;
   const isLost = isOnlyValidator ? hasWaited : isLacked && validators.length > table.f;
-  // Reporting the loss needs less evidence than pruning does. An observer may never be connected to more than f
-  // validators, so an observer reports the loss even if it is connected to only one validator.
+  // The condition for reporting the loss is weaker than the condition for pruning. An observer might never have links
+  // to more than f validators, so for an observer a link to one validator is enough to report the loss.
   const hasEnoughLinks = core.seat === null && validators.length > 0;
   const isReported = isLost || (isLacked && hasEnoughLinks) || validators.filter(hasPrunedAll).length > table.f;
   if (isReported && !backfill.isReportedPruned) {

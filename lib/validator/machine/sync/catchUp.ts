@@ -212,8 +212,8 @@ function skip(
   { core: { tip }, sync: { landmark } }: NodeState,
   { from, skipped, last: { header } }: Outline,
 ): (Pick<Opened, "skipped"> & { tip: Tip }) | Rejection {
-  // P34: an outline must not skip the block of the trusted checkpoint (`landmark`). Otherwise former validators could
-  // leave out the change that replaced them.
+  // P34: a fast-sync response (outline) must not skip the block of the trusted checkpoint (`landmark`). Otherwise
+  // former validators could leave out the change that replaced them.
   if (from <= landmark && landmark < header.height)
     return reject("wrong-chain", `got an outline that skips the checkpoint at height ${landmark}`);
   const error = validateLogPart(skipped, from, header.height);

@@ -106,8 +106,8 @@ function push(
   // List only the set changes before the anchor. If the anchor block itself changes the set, the store records that
   // change as it does for any other final block.
   const earlier = steps?.filter(({ header }) => header.height < last.header.height);
-  // P34: a set change that removes this validator disables its voting permanently. Of the changes that came with an
-  // anchor, count only those at or above the checkpoint, because former validators may have forged the earlier ones.
+  // P34: a set change that removes this validator disables its voting permanently. If the node is skipping to an
+  // anchor, the changes below the checkpoint do not have that effect, because former validators may have forged them.
   const proven = steps?.filter(({ header }) => header.height >= (node.checkpoint?.height ?? 0)) ?? [];
   const newest = steps?.at(-1);
   const isReplacedByAny = [set, ...proven].some((next) => isReplaced(node, next));
@@ -193,8 +193,8 @@ function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: 
   forgetHeight(context);
   const pool = { type: "pool", waiting: proposable(node) } as const;
   const decided = { type: "decided", tip, certificate } as const;
-  // If the validator set has changed, queue `decided` first, which moves the consensus core to the next height.
-  // Otherwise the core would handle the `pool` input at the old height, but with the new set.
+  // If the validator set has changed, queue the input `decided` first, which moves the consensus core to the next
+  // height. In the opposite order, the core would handle the `pool` input at the old height, but with the new set.
   context.queue.push(
     ...(set === null ? [pool, decided] : [{ ...decided, seating: enterSet(node, set, tip.height) }, pool]),
   );

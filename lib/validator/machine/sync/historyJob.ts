@@ -22,8 +22,8 @@ import { onReviewed, reviewLater } from "./review";
 /** How long a peer may take to respond before the next peer is asked. */
 export const RESPONSE_TIMEOUT_MS = 10_000;
 /**
- * The maximum response timeout. After a slow response, the timeout grows up to this value. A peer gets the full value
- * if it is the only peer, or if backfill is close to declaring the blocks lost.
+ * The maximum response timeout. After a slow response, the timeout grows up to this value. If there is only one peer to
+ * ask, or if backfill is close to declaring the blocks lost, the fetcher uses this maximum at once.
  */
 const SLOW_TIMEOUT_MS = 30_000;
 /**
@@ -113,8 +113,7 @@ function onSurveyed(context: Context, job: Job, survey: HistoryResult & { type: 
 function onProofFound(context: Context, job: Job, { proven, highest }: HistoryResult & { type: "proofFound" }): void {
   const { task } = job;
   if (proven !== null) return finish(context, job, proven - task.from + 1);
-  // This node has no readable copy of any block that the task covers, so it has no use for their certificates. Finish
-  // the job.
+  // If none of the task's blocks is readable in the store, finish the job: certificates are useless without the blocks.
   if (highest === null) return finish(context, job, task.count);
   job.task = { ...task, count: highest - task.from + 1 };
   if (hasJustFailed(context, task)) finish(context, job, 0);
@@ -168,8 +167,9 @@ function onUnserved(context: Context, job: Job): void {
 function giveUpOn(context: Context, job: Job, peer: PeerId): void {
   const { node } = context;
   if (node.peers.has(peer)) node.history.costs.set(peer, costOf(node, peer) + RESPONSE_TIMEOUT_MS);
-  // If the failed peer is the one that was asked last, ask the next peer. Otherwise the failure is a late, useless
-  // response from an earlier peer. The peer that was asked last must still get its full time, so keep waiting for it.
+  // If `peer` is the peer that was asked last, ask the next one. Otherwise `peer` was asked earlier, and its useless
+  // response has arrived late. In that case, keep waiting for the peer that was asked last, which must get its full
+  // time.
   const { turn, held } = job;
   if (turn === null || turn.peer === peer) return askNextPeer(context, job);
   [job.stage, job.held] = [turn, null];

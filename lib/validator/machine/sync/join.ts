@@ -64,7 +64,7 @@ export function pumpJoin(context: Context): void {
   const logSizeMin = wantedFrom(context);
   if (logSizeMin === null) return;
   // An anchor lies a whole deduplication window before the peer's tip. A peer therefore has a useful anchor only if it
-  // is ahead of this node by at least the number of blocks that such a window fills.
+  // is ahead of this node by at least the number of full blocks that it takes to fill one window.
   const blocksMin = Math.max(2, Math.ceil(table.params.dedupWindow / table.params.maxBlockTxs));
   const ahead = [...sync.heads]
     .filter(([peer, head]) => head - core.tip.height > blocksMin || hasPruned(joining, peer, core.tip.height + 1))
@@ -94,7 +94,7 @@ function pumpAttempt(context: Context, attempt: Attempt): void {
   if (now.monotonicMs >= attempt.deadlineMs || !node.peers.has(peer)) endAttempt(context, attempt, true);
 }
 
-/** True while a new node should request no blocks, because an anchor is probably about to arrive. */
+/** True while a new node should request no blocks, because it expects an anchor (a recent block to start from) soon. */
 export const awaitsAnchor = ({ node: { joining, core }, now }: Context): boolean =>
   joining.attempt !== null && core.tip.height === 0 && now.monotonicMs < (joining.holdUntilMs ?? 0);
 
@@ -109,16 +109,16 @@ function eagerFrom({ sync, core, table, pool, retention, kept, execution }: Node
   const window = table.params.dedupWindow ?? 0;
   if (!retention.maySkip || needsAllBlocks(table) || sync.wholeUntil === IN_ORDER || ownSize(pool) > 0) return null;
   // E19: a validator that executes the Ethereum chain skips blocks only if it has to. After skipping, it could resume
-  // execution only from a state that other validators have certified. They may be unable to certify the next state
-  // without this validator's signature.
+  // execution only from a state that the other validators have certified. But those validators might need this
+  // validator's signature to certify the next state.
   if (execution !== undefined && core.seat !== null) return null;
   if (logSize === 0) return 1;
   if (retention.ageMs > 0 && atMs - timestampMs < retention.ageMs) return null;
   // If the node stores no more than two deduplication windows of history, it has little to lose by skipping. In that
   // case, either the node has only just joined, or the chain was still short when the node was last online.
   if (logSize - kept.logIndex <= 2 * window) return logSize + window;
-  // A node that prunes may skip if the anchor is so far ahead that the node, after catching up, would prune its present
-  // history anyway.
+  // A node that prunes may skip to an anchor that is far enough ahead: after syncing that far block by block, the node
+  // would prune its present history anyway.
   return retention.entries === null ? null : logSize + Math.max(window, retention.entries - window);
 }
 
@@ -133,8 +133,8 @@ function wantedFrom(context: Context): number | null {
   const { joining, core } = node;
   if (needsEveryBlock(node)) return null;
   const isPruned = [...joining.prunedBelow.keys()].some((peer) => hasPruned(joining, peer, core.tip.height + 1));
-  // Most nodes wait for the end of the trial before they request another anchor. A gateway (`IN_ORDER`) keeps
-  // requesting anchors during the trial, so that it can pick the newest one that any peer has.
+  // During a trial (the period in which ordinary sync can still deliver the blocks), most nodes request no further
+  // anchor. A gateway (`IN_ORDER`) keeps requesting anchors, so that it can pick the newest one that any peer has.
   const isDue = node.sync.wholeUntil === IN_ORDER || now.monotonicMs >= (joining.trial?.untilMs ?? 0);
   return isPruned && isDue ? core.tip.logSize : eagerFrom(node, now.wallMs);
 }
@@ -167,8 +167,8 @@ function reportIfPruned(context: Context): void {
   const next = core.tip.height + 1;
   const peers = [...sync.heads.keys()];
   if (joining.toldPruned === next || !peers.every((peer) => hasPruned(joining, peer, next))) return;
-  // The reports of the peers that claim to be ahead are not enough, so the validators must confirm the pruning. If this
-  // node is in fact up to date, only faulty peers claim to be ahead, and all of those reports can be lies.
+  // The validators must confirm the pruning too, because so far only the peers that claim to be ahead have reported it.
+  // If this node is in fact up to date, all of those peers are faulty and may be lying.
   if (!isPruningConfirmed(context)) return;
   joining.toldPruned = next;
   const firstKept = Math.min(...peers.map((peer) => joining.prunedBelow.get(peer) ?? next));
@@ -212,9 +212,9 @@ export function onAnchorVerified(context: Context, valid: boolean): void {
 }
 
 /**
- * Restarts the log at the anchor, if the node still wants to adopt it.
- * @param needsHeaders true if further headers could expose a forged set change (P34). The node then first tries to
- * download those headers.
+ * Restarts the log at the anchor (the recent block that a peer has sent), if the node still wants to skip to it.
+ * @param needsHeaders true if the node lacks the headers that would show whether a validator set change is forged
+ * (P34). The node then first tries to download those headers.
  */
 function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHeaders: boolean): void {
   const { block, certificate, grown, head } = opened;
@@ -233,9 +233,9 @@ function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHe
     const { trial } = node.joining;
     trial.anchorHeight = Math.max(trial.anchorHeight, height);
     if (now.monotonicMs < trial.untilMs + (isPruningConfirmed(context) ? 0 : UNCONFIRMED_MS)) return;
-    // A gateway can adopt an anchor only once, so it ignores any anchor that is older than the newest one seen during
-    // the trial. If the gateway adopted an old anchor from a faulty peer, that peer might be the only source of the
-    // next block.
+    // A gateway can adopt an anchor only once, so it ignores any anchor that is older than the newest one that it saw
+    // while it waited for ordinary sync (`trial`). If the gateway adopted an old anchor from a faulty peer, that peer
+    // might be the only source of the next block.
     if (node.sync.wholeUntil === IN_ORDER && height < trial.anchorHeight) return;
   }
   const steps = attempt.steps.filter(({ header }) => header.height <= height);

@@ -22,15 +22,15 @@ import { PROOF_BLOCKS_MAX } from "./proof";
  */
 const SLACK = 1 / 4;
 /**
- * The pruning step, as a fraction. The node prunes each time the log has grown by this fraction of the deduplication
- * window, or this fraction of `retention.ageMs` has passed.
+ * Sets how often the node prunes (one pruning step). The node prunes each time the log has grown by `STEP` times the
+ * deduplication window, or `STEP` times `retention.ageMs` has passed.
  */
 const STEP = 1 / 16;
 
 /**
- * The interval, in heights, at which pruning is retried while a feature keeps old blocks from being pruned (a hold).
- * The retry happens even if the log has not grown. A hold causes retries only if it starts more than this many heights
- * below the tip, and its feature does not report when it releases blocks (`Hold.isReported`).
+ * While a feature keeps old blocks from being pruned (a hold), the node retries pruning every `HELD_HEIGHTS` heights,
+ * even if the log has not grown. A hold causes these retries only if it starts more than `HELD_HEIGHTS` below the tip,
+ * and its feature does not report when it stops needing blocks (`Hold.isReported`).
  */
 const HELD_HEIGHTS = 16;
 
@@ -69,15 +69,16 @@ const holdsOf = ({ node, features }: Pick<Context, "node" | "features">, isShort
   features.flatMap(({ keepFrom }) => keepFrom?.(node, isShort) ?? []);
 
 /**
- * Returns the lowest height that these holds keep from being pruned, or infinity if there is no hold.
+ * Returns the lowest height at which one of the holds starts, or infinity if there is no hold. A hold is a feature's
+ * demand to keep the blocks from some height on.
  * @param isReported if given, only the holds with this value of `Hold.isReported` count
  */
 const lowest = (holds: readonly Hold[], isReported?: boolean): Height =>
   Math.min(...holds.filter((hold) => hold.isReported === (isReported ?? hold.isReported)).map(({ from }) => from));
 
 /**
- * Returns the reasons why the node has not pruned, if its history exceeds the configured retention by more than two
- * pruning steps. A feature's hold counts as a reason only once pruning has reached the held block.
+ * If the node's history exceeds the configured retention by more than two pruning steps (`STEP`), returns the reasons
+ * why the node has not pruned. A feature that needs old blocks is listed only once pruning has reached those blocks.
  */
 export function whyNotPruning(context: Pick<Context, "node" | "features">): string[] {
   const { retention, kept, joining, table, core } = context.node;
@@ -93,9 +94,10 @@ export function whyNotPruning(context: Pick<Context, "node" | "features">): stri
 /**
  * Gives up on skipped blocks that no peer has any more. The lost blocks directly follow the node's anchor, which is its
  * first stored block. The node prunes the anchor too, so that its history begins after the lost blocks and has no gap.
- * Blocks can be lost like this if the anchor was the oldest block that a peer still kept for a feature (`keepFrom`).
- * Such an anchor lacks the safety margin of `SLACK`, so the peers may prune the blocks after it before this node has
- * backfilled them.
+ *
+ * Such a loss can happen if a peer still had the anchor only because one of its features needed that block
+ * (`keepFrom`). The safety margin (`SLACK`) does not cover such an old anchor, so the peers may prune the blocks after
+ * it before this node has backfilled them.
  */
 export function pruneLostBlocks(context: Context, { from, until }: Span): void {
   const { retention, kept, table, core } = context.node;
@@ -104,7 +106,7 @@ export function pruneLostBlocks(context: Context, { from, until }: Span): void {
   findAnchor(context, until, until + 1, windowStart(table.params, core.tip.logSize));
 }
 
-/** Runs when storage is short. The node then keeps only the deduplication window, until it restarts. */
+/** Runs when storage space is low. From then until it restarts, the node keeps only the deduplication window. */
 export function keepOnlyWindow({ node }: Context): void {
   if (node.joining.isShort || needsAllBlocks(node.table)) return;
   node.joining.isShort = true;
@@ -112,12 +114,12 @@ export function keepOnlyWindow({ node }: Context): void {
   node.joining.pruneAtSize = 0;
 }
 
-/** Prunes everything before the block that the store has found. */
+/** Handles the store's response to `findAnchor`, which names the first block to keep. Prunes all earlier blocks. */
 export function onAnchorFound(context: Context, { header }: HistoryResult & { type: "anchorFound" }): void {
   const { node, out } = context;
   if (header === null || header.logSize - header.txCount <= node.kept.logIndex) return;
-  // Check again that no feature needs the blocks to be pruned. While the store was searching, the Ethereum executor may
-  // have lost its state, and may now need older blocks to rebuild it.
+  // Check again that no feature still needs a block that is about to be pruned. While the store was searching, the
+  // Ethereum executor may have lost its state, and may now need older blocks to rebuild it.
   if (header.height > lowest(holdsOf(context, node.joining.isShort), true)) return;
   node.kept = { height: header.height, logIndex: header.logSize - header.txCount };
   trace(context, { type: "kept", height: header.height });
