@@ -43,7 +43,7 @@ export interface FinalityCertificate extends Quorum {
 }
 export interface NullificationCertificate extends Quorum {
   readonly type: "nullify";
-  /** reasons[i] is what signers[i] signed. */
+  /** reasons[i] is the reason for giving up the round that signers[i] gave in its signed vote. */
   readonly reasons: readonly NullifyReason[];
 }
 

@@ -44,7 +44,10 @@ export interface CheckContext {
   readonly table: ChainConfig;
   /** The configuration whose validator set decides `height`, or "unknown" if this node does not know that set (P30). */
   tableAt(height: Height): ChainConfig | "unknown";
-  /** The current height. Commitments and proposals can be checked only at this height, because its seed is known. */
+  /**
+   * The current height. Commitments and proposals can be checked only at this height, because the check needs the
+   * height's VRF seed, and `seed` is the only one available.
+   */
   readonly height: Height;
   readonly seed: Seed;
   commitment(round: Round): CheckedCommitment | undefined;

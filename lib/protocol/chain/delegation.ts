@@ -1,5 +1,5 @@
 /**
- * Leader election: the committing validator of a round (P4), and the proposing validator that its random value selects
+ * Leader election: which validator is a round's committer (P4), and which proposer the committer's random value selects
  * (P6). `whitepaper` is the rule as printed in the paper, which never selects the last seat.
  */
 

@@ -7,7 +7,10 @@ import { ascii } from "@/lib/protocol/crypto/hash";
 import type { Params } from "./params";
 import type { Transaction } from "./transaction";
 
-/** The namespace of answers. It is directly below the namespace of validator set changes. */
+/**
+ * The namespace of answers, the transactions in which validators publish their decryption shares. It is directly below
+ * the namespace for changes of the validator set.
+ */
 export const ANSWERS_NAMESPACE = 0xffff_fffe;
 
 /**
@@ -28,13 +31,16 @@ type Sealing = Pick<Params, "sealedMax">;
 type Tagged = Pick<Transaction, "namespace" | "payload">;
 
 /**
- * Whether the transaction counts as an envelope, well-formed or not. A transaction in one of the two reserved
- * namespaces (for answers and for validator set changes) is never an envelope.
+ * Whether the transaction counts as an envelope (a sealed transaction), even if it is malformed. A transaction is never
+ * an envelope if its namespace is reserved, either for decryption shares or for changes of the validator set.
  */
 export const isEnvelope = (params: Sealing, tx: Tagged): boolean =>
   allowsSealing(params) && tx.namespace < ANSWERS_NAMESPACE && hasTag(tx.payload, ENVELOPE_TAG);
 
-/** Whether the transaction claims to be an answer. Nothing after the tag is checked. */
+/**
+ * Whether the transaction claims to be an answer, which holds a validator's decryption shares. The bytes after the tag
+ * are not checked.
+ */
 export const isAnswer = (params: Sealing, tx: Tagged): boolean =>
   allowsSealing(params) && tx.namespace === ANSWERS_NAMESPACE && hasTag(tx.payload, ANSWER_TAG);
 

@@ -14,7 +14,7 @@ export interface Evidence {
 }
 
 export interface Accusation extends Evidence {
-  /** The key that signed both messages. Null if they were not signed by any validator that has held the seat. */
+  /** The key that signed both messages. Null if no past or present holder of the messages' seat signed them. */
   readonly signingKey: PublicKey | null;
 }
 

@@ -9,15 +9,17 @@ import { sha256 } from "@/lib/protocol/crypto/hash";
 import { bytesUpTo, codec, hexOf, listUpTo, refine, struct, u64 } from "./codec";
 import { ALLOC_PIECE_BYTES, ALLOC_PIECES_MAX } from "./evmParams";
 
-/** One account of the first state. All strings are lower-case hexadecimal digits without `0x`. */
+/** One account of the Ethereum chain's initial state. All strings are lower-case hexadecimal digits without `0x`. */
 export interface AllocAccount {
   /** 20 bytes. */
   readonly address: string;
-  /** 32 bytes. */
+  /** The balance in wei, as a 32-byte number. */
   readonly balance: string;
   readonly nonce: number;
   readonly code: Bytes;
-  /** In ascending order of the slots. A slot and a value have 32 bytes each. */
+  /**
+   * The account's EVM storage, sorted by storage slot in ascending order. Each slot and each value is 32 bytes long.
+   */
   readonly storage: readonly { readonly slot: string; readonly value: string }[];
 }
 
@@ -82,7 +84,9 @@ export const isPiece = (payload: Bytes): boolean => payload[0] === PIECE_TAG && 
 
 export const pieceHash = (piece: Bytes): string => toHex(sha256(piece));
 
-/** Decodes the accounts in these pieces. Returns no accounts if the pieces are not a valid encoding. */
+/**
+ * Decodes the accounts from their payloads (see {@link piecesOf}). Returns an empty list if the encoding is invalid.
+ */
 export function allocIn(pieces: readonly Bytes[]): Alloc {
   const decoded = allocCodec.decode(concatBytes(...pieces.map((piece) => piece.subarray(1))));
   return decoded.ok ? decoded.value : [];

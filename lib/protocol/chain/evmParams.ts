@@ -34,11 +34,11 @@ export interface L1Params {
   readonly chainId: number;
   /** How long a deposit may stay unexecuted before the portal, which is the bridge contract on Layer 1, freezes. */
   readonly deadlineSeconds: number;
-  /** The version of the portal's contract (B5). Absent for version 1. */
+  /** The version of the portal, the bridge contract on Layer 1 (B5). Absent for version 1. */
   readonly portal?: 2 | undefined;
 }
 
-/** New tables get this version of the portal. */
+/** The version of the portal (the bridge contract on Layer 1) that new tables get. */
 export const PORTAL_VERSION = 2;
 
 /** Smallest and largest accepted values, both inclusive. */
@@ -49,11 +49,11 @@ export const L1_RANGES = { chainId: [2, Number.MAX_SAFE_INTEGER], deadlineSecond
  * digits without `0x`.
  */
 export interface CarriedFrom {
-  /** The old table's network ID. The state is the one after that table's block with this `height` and `logRoot`. */
+  /** The old table's network ID. The state was taken after the old table's block with this `height` and `logRoot`. */
   readonly networkId: string;
   readonly height: number;
   readonly logRoot: string;
-  /** This field and the three hashes below identify the state with which the new table begins. */
+  /** The Ethereum block number. With the three hashes below, it identifies the new table's initial Ethereum state. */
   readonly blockNumber: number;
   readonly blockHash: string;
   readonly stateRoot: string;
@@ -137,7 +137,8 @@ const GAS_LIMIT_RANGE = [1_000_000, 100_000_000] as const;
 const NAMESPACE_MAX = 0xffff_fffe;
 export const EVM_ACCOUNTS_MAX = 128;
 /**
- * The size of a funded account's balance. The sum of all balances stays far below 2²⁵⁶, so no transfer can overflow.
+ * A funded account's balance is encoded in this many bytes. The sum of all balances therefore stays far below 2²⁵⁶, so
+ * no transfer can overflow.
  */
 const BALANCE_BYTES = 16;
 

@@ -25,5 +25,5 @@ export const forgetsOldIds: Feature = (params) => isGenesisVersion3(params);
 /** True if a node may prune old blocks, and may join at a recent final block without downloading the older blocks. */
 export const isPrunable: Feature = (params) => isGenesisVersion3(params);
 
-/** P40, P42: true if operators can change the parameters and remove members. */
+/** P40, P42: true if operators can amend the parameters, and remove a validator without its consent. */
 export const isAmendable = (params: Versioned): boolean => isGenesisVersion3(params);

@@ -6,9 +6,9 @@
 import type { Params } from "./params";
 
 /**
- * The highest harmless `maxDriftMs` on a table with an Ethereum chain. A proposer can put the block time ahead by
- * `maxDriftMs`, and the block time then almost stops until real time has caught up. The Ethereum chain's own clock
- * keeps running meanwhile, but only until it is 60 seconds ahead of the block time (E12).
+ * The highest harmless `maxDriftMs` on a table with an Ethereum chain. A proposer can set its block's timestamp up to
+ * `maxDriftMs` into the future. The table's timestamps then barely advance until real time has caught up. Meanwhile the
+ * Ethereum chain's own clock keeps running, but only until it is 60 seconds ahead of the table's timestamps (E12).
  */
 export const EVM_DRIFT_MS_MAX = 60_000;
 /**
@@ -17,8 +17,9 @@ export const EVM_DRIFT_MS_MAX = 60_000;
  */
 export const BLOCK_TXS_LOW = 100;
 /**
- * A deposit's deadline must be at least this many rounds long. The portal (the bridge contract on Layer 1) sets that
- * deadline. A deposit is reported, executed and voted on in separate blocks, and each block may need several rounds.
+ * The deadline for executing a deposit must be at least this many rounds long. The portal (the bridge contract on Layer
+ * 1) sets that deadline. Validators report a deposit, execute it and vote on the result in separate blocks, and each
+ * block may need several rounds.
  */
 const DEADLINE_ROUNDS_MIN = 10;
 /**
@@ -52,7 +53,7 @@ export function validateHarm(before: Params, after: Params): string | undefined 
 }
 
 /**
- * Checks the values that could make a deposit miss the portal's deadline.
+ * Checks the parameters that could make a deposit miss the deadline of the portal (the bridge contract on Layer 1).
  * @param before the parameters before an amendment; a value that was already harmful passes unless it gets worse
  */
 function validatePortal({ evm, roundMs, maxBlockTxs }: Params, before?: Params): string | undefined {

@@ -77,7 +77,7 @@ const extensionPart = struct<Extension>({
   seatsAfter: setHashPart,
 });
 
-/** The first byte of a header of version 2, and of version 3. */
+/** A header of version 2 or 3 starts with one byte that holds its version number. */
 const SECOND = 2;
 const THIRD = 3;
 

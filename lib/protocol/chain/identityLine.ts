@@ -23,7 +23,7 @@ export function identityLine({ signingKey, vrfKey }: PublicIdentity): string {
   return `${PREFIX}${signingKey}${vrfKey}${checksum.slice(0, CHECKSUM_DIGITS)}`;
 }
 
-/** Ignores letter case and white space, because a mail program may have wrapped the line. */
+/** Parses an identity line. Ignores letter case, and also white space, because a mail program may wrap the line. */
 export function parseIdentity(text: string): Result<PublicIdentity, string> {
   const line = text.replace(/\s/g, "").toLowerCase();
   if (!line.startsWith(PREFIX)) return err(`got text that does not start with ${PREFIX}, want a public identity`);

@@ -26,7 +26,10 @@ const RESERVE_MAX = 256;
 const MARGIN_MAX = 32_768;
 const WARNING_FRACTION = 0.8;
 
-/** The log size up to which a proposer includes ordinary transactions. Beyond it, only set changes are proposed. */
+/**
+ * The log size up to which a proposer includes ordinary transactions. Beyond that size, a proposer includes only
+ * changes of the validator set.
+ */
 export function proposalLimit({ params: { maxLogSize, awayMs } }: Table): number {
   if (awayMs === undefined) return maxLogSize;
   return Math.max(1, maxLogSize - Math.min(RESERVE_MAX, Math.ceil(maxLogSize * FRACTION)));
@@ -44,7 +47,8 @@ export function ownShare(table: Table, used: number): number {
 }
 
 /**
- * How full the log is. `full`: submissions are refused. `closed`: pending transactions are no longer proposed either.
+ * How full the log is. At `full`, nodes refuse new submissions. At `closed`, proposers also stop including the ordinary
+ * transactions that are already pending.
  */
 export type LogLevel = "room" | "nearly-full" | "full" | "closed";
 

@@ -55,7 +55,7 @@ export function inOrder(filled: readonly Filled[], from: Height, until: Height):
   return ordered;
 }
 
-/** Slices a part: returns its ids from index `begin` up to but excluding `end`, with the heights of their blocks. */
+/** Slices a `LogPart`: returns the ids at the indices [begin, end), with the heights of their blocks. */
 export function cut({ filled, ids }: LogPart, begin: number, end: number): LogPart {
   return { filled: cutFilled(filled, begin, end), ids: ids.slice(begin, end) };
 }

@@ -2,7 +2,10 @@
 import { CODE } from "@/lib/base/pasted";
 import { type Part, refine, textUpTo } from "./codec";
 
-/** The longest name, in characters as users see them: accents, vowel signs and the parts of an emoji do not count. */
+/**
+ * The longest name, in characters as users see them. Accents and vowel signs add nothing to the length, and an emoji
+ * that is joined from several parts counts as one character.
+ */
 const NAME_CHARS_MAX = 40;
 /**
  * The longest name in UTF-8 bytes. 40 characters take up to 160 bytes. The other 96 bytes are for vowel signs, accents
@@ -34,7 +37,10 @@ export function tidyName(typed: string): string {
   return BLANK.test(name) ? "" : name;
 }
 
-/** What is wrong with a new name, or undefined. It needs a visible character, and must pass `validateRecordedName`. */
+/**
+ * What is wrong with a new name, or undefined. The name must have a visible character, and must pass
+ * `validateRecordedName`.
+ */
 export const validateName = (name: string): string | undefined =>
   name !== "" && BLANK.test(name) ? "got a name without visible characters" : validateRecordedName(name);
 

@@ -19,7 +19,7 @@ export interface ProvenEntry extends NamespaceEntry {
 }
 
 export type NamespaceProof =
-  /** The block has the namespace. The entry built from the given ids is the leaf at `index`. */
+  /** The block contains the namespace. The leaf at `index` is the entry built from the namespace's transaction ids. */
   | { readonly type: "present"; readonly index: number; readonly path: readonly Bytes[] }
   /**
    * The block lacks the namespace. `neighbours` holds the two adjacent leaves between which the namespace would be. It
@@ -84,7 +84,7 @@ export function validateNamespaceProof(
   );
 }
 
-/** Checks that the neighbours leave no room for the namespace in a tree of `size` leaves. */
+/** Checks that the neighbouring leaves prove that the namespace is absent from a tree of `size` leaves. */
 function validateGap(neighbours: readonly ProvenEntry[], namespace: number, size: number): string | undefined {
   const [first, second, ...more] = neighbours;
   if (more.length > 0) return `got ${neighbours.length} neighbours, want at most 2`;

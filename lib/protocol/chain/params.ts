@@ -11,7 +11,10 @@ import type { PublicKey } from "./ids";
 
 export interface Params {
   readonly roundMs: number;
-  /** At the start of a round nothing is committed or proposed for this long, so that late votes still arrive. */
+  /**
+   * The length of the clearing phase, a pause at the start of a round that lets late votes arrive. During the pause,
+   * the committer publishes no commitment and the proposer proposes no block.
+   */
   readonly clearingMs: number;
   /** If its mempool is empty, a proposer waits this long after entering the round before it proposes an empty block. */
   readonly idleMs: number;
@@ -100,7 +103,7 @@ export interface IntegerSpec {
   readonly min: number;
   readonly max: number;
   readonly isOptional?: true;
-  /** True if 0 is accepted besides the range, and turns the feature off. */
+  /** True if the parameter may also be 0, which is outside the range and turns the parameter's feature off. */
   readonly allowsZero?: true;
 }
 
@@ -241,8 +244,8 @@ function validateSealing({ sealedMax = 0, maxTxBytes }: Params, seats: number): 
 function validateUnbounded(params: Params): string | undefined {
   const { submitters, readers, maxLogSize, awayMs } = params;
   if (!isGenesisVersion3(params)) {
-    // A genesis of version 1 or 2 encodes no optional parameter other than `awayMs`. The founders' signatures would not
-    // cover such a parameter, so it is refused.
+    // A genesis of version 1 or 2 encodes only one optional parameter, `awayMs`. Any other optional parameter is
+    // refused, because the founders' signatures would not cover it.
     const unsigned = NAMES.find((name) => "isOptional" in PARAMS[name] && name !== "awayMs" && params[name]);
     return unsigned && `got ${unsigned} without dedupWindow, want genesis version 3`;
   }

@@ -43,7 +43,7 @@ const delegation = mapped(
 
 const boundedFields = { ...limitFields, maxLogSize: u32, delegation };
 
-/** The parameters in a genesis of version 1, and in one of version 2. */
+/** The encodings of the parameters: `fixedSetParamsPart` for genesis version 1, and `paramsPart` for version 2. */
 export const fixedSetParamsPart: Part<Params> = struct<Params>(boundedFields);
 export const paramsPart: Part<Params> = struct<Params & { readonly awayMs: number }>({ ...boundedFields, awayMs: u32 });
 

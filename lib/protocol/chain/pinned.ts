@@ -13,9 +13,9 @@ export interface PinnedGenesis {
 }
 
 /**
- * The offset that is added to an attempt number if `api` is set (P25). Without the offset, the number is the time of
- * the attempt to sign the genesis, in seconds since the genesis time. The seconds stay below the offset for 34 years,
- * so the number also shows whether `api` is set.
+ * An attempt number is the time of an attempt to sign the genesis, in seconds since the genesis time. If `api` is set,
+ * this offset is added to the number (P25). The seconds stay below the offset for 34 years, so the number also shows
+ * whether `api` is set.
  */
 const ATTEMPTS = 2 ** 30;
 
@@ -26,8 +26,8 @@ export function attemptAfter({ genesis, api }: PinnedGenesis, timeMs: number): n
 }
 
 /**
- * The time that an attempt number encodes, in milliseconds since the Unix epoch. Null if the number is outside the
- * range that a table with this `api` setting uses.
+ * Returns the time of an attempt to sign the genesis, decoded from the attempt's number, in milliseconds since the Unix
+ * epoch. Returns null if the number is out of range for this `api` setting (see {@link ATTEMPTS}).
  */
 export function timeOfAttempt({ genesis, api }: PinnedGenesis, attempt: number): number | null {
   const seconds = attempt - (api ? ATTEMPTS : 0);

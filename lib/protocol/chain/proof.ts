@@ -65,7 +65,7 @@ export interface Receipt extends Pick<InclusionBundle, "sealed" | "tx" | "txId" 
   readonly height: Height;
   /** The transaction's index in its block. `index` is its index in the whole log. */
   readonly position: number;
-  /** Changes of the set of validators up to the certificate, oldest first. */
+  /** The changes that lead from the genesis validator set to the set that signed `certificate`, oldest first. */
   readonly steps: readonly SeatStep[];
   /** The headers from the certified block down to the transaction's block. Each is the parent of the one before it. */
   readonly headers: readonly Header[];
@@ -83,6 +83,6 @@ export interface KeptStart {
    * filled before `block`, and to which later transactions are appended. They may already contain later entries.
    */
   readonly tiles: readonly { readonly tier: number; readonly column: number; readonly bytes: Bytes }[];
-  /** Every change of the validator set below the block, verified. */
+  /** All changes of the validator set at heights below `block`. They have been verified. */
   readonly steps: readonly SeatStep[];
 }

@@ -8,7 +8,7 @@ import type { Params } from "./params";
 import { type Rejection, reject } from "./rejection";
 import { type Transaction, validateTransaction } from "./transaction";
 
-/** Why no node accepts this transaction from a client, or undefined. */
+/** Checks a transaction that a client submits. Returns the reason to refuse it, or undefined if it is acceptable. */
 export const validateSubmission = (tx: Transaction, params: Params): Rejection | undefined =>
   validateTransaction(tx, params) ?? (isReserved(params, tx) ? RESERVED : undefined);
 

@@ -33,7 +33,7 @@ export type SeatChange =
   | (Change & { readonly type: "replace"; readonly newcomer: Validator })
   /** The newcomer gets the new last seat. */
   | (Change & { readonly type: "add"; readonly newcomer: Validator })
-  /** `seat` is removed, and the validator in the last seat moves to the freed number. */
+  /** The validator in `seat` is removed, and the validator in the last seat moves to `seat`. */
   | (Change & { readonly type: "remove" });
 
 /**
@@ -50,7 +50,7 @@ export type TableChange = SeatChange | AmendChange;
 interface Change {
   /** The hash of the set that the change applies to, so that an approval for one set is never valid for another. */
   readonly before: SetHash;
-  /** The last height at which a block may include the change for it to take effect. */
+  /** The change takes effect only if it is included in a block at or below this height. */
   readonly until: Height;
   readonly seat: Seat;
 }
@@ -66,7 +66,7 @@ export interface Approval {
   readonly signature: Bytes;
 }
 
-/** A change with everything that it needs to take effect: the payload of its transaction. */
+/** The payload of a change's transaction: the change, and the signatures that it needs to take effect. */
 export interface ApprovedChange {
   readonly change: TableChange;
   /** The newcomer's signature, or {@link NO_CONSENT}. */
@@ -234,7 +234,10 @@ export function changeIn(tx: Transaction | undefined): ApprovedChange | null {
   return decoded.ok ? decoded.value : null;
 }
 
-/** True if the approvals are from exactly q distinct seats in ascending order, and enough are marked as vouched. */
+/**
+ * True if the approvals are from exactly a quorum of distinct seats, in ascending order, and at least
+ * {@link vouchersNeeded} of them have `vouched` set.
+ */
 export function isQuorum(table: ChainConfig, approvals: readonly Approval[]): boolean {
   const { n, q } = table;
   if (approvals.length !== q) return false;

@@ -54,7 +54,7 @@ export function seatStepPart(certificate: Part<FinalityCertificate>): Part<SeatS
   };
 }
 
-/** The most steps in a list. The only limit is the list's 32-bit length field. */
+/** The most steps (proofs of validator set changes) in a list. The only limit is the list's 32-bit length field. */
 const STEPS_MAX = 2 ** 32 - 1;
 
 export const seatStepsPart = listUpTo(STEPS_MAX, seatStepPart(certificateParts(SEATS_MAX).finality));

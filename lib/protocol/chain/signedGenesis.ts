@@ -33,7 +33,10 @@ export const signedGenesisPart = struct<SignedGenesis>({
 
 export const signedGenesisCodec = codec("signed genesis", signedGenesisPart);
 
-/** An acknowledgement to verify. */
+/**
+ * One validator's signature of the genesis (its acknowledgement), with the key and the signed bytes needed to verify
+ * it.
+ */
 export interface Acknowledgement {
   readonly key: Bytes;
   readonly bytes: Bytes;

@@ -18,7 +18,7 @@ import { unboundedParamsPart } from "./paramsCodec";
  */
 const DIGITS = { seed: 24, mark: 16, params: 24 };
 
-/** The start of a seed, which stamping leaves unchanged. */
+/** The first digits of a seed. They stay unchanged when {@link stamped} puts a hash of the parameters into the seed. */
 export const stemOf = (seed: Seed): string => seed.slice(0, DIGITS.seed);
 
 const marked = (seed: Seed): string =>
@@ -26,7 +26,10 @@ const marked = (seed: Seed): string =>
 
 export const isStamped = (seed: Seed): boolean => seed.startsWith(marked(seed));
 
-/** The seed stamped with these parameters, or the unchanged seed if `params` is undefined. */
+/**
+ * Returns the seed with its end replaced by a marker and a hash of `params` (see {@link DIGITS}). If `params` is
+ * undefined, returns the seed unchanged.
+ */
 export function stamped(seed: Seed, params: Params | undefined): Seed {
   if (params === undefined) return seed;
   const hash = idOf("rt/stamp/v1", fromHex(stemOf(seed)), pack(unboundedParamsPart, params));
@@ -34,8 +37,8 @@ export function stamped(seed: Seed, params: Params | undefined): Seed {
 }
 
 /**
- * True if `seed`, from a block that changes the validator set, is stamped with these parameters. `params` is undefined
- * for a table that was never amended. In that case the result is true if the seed is not stamped.
+ * True if `seed`, from a block that changes the validator set, contains the hash of `params` (is "stamped" with them).
+ * For a table that was never amended, `params` is undefined, and the result is true if the seed is not stamped at all.
  */
 export const provesParams = (seed: Seed, params: Params | undefined): boolean =>
   params === undefined ? !isStamped(seed) : stamped(seed, params) === seed;

@@ -44,7 +44,10 @@ export interface Standing {
 
 export interface RevivalStanding {
   readonly report: RevivalReport;
-  /** The ID of the revival plan that the sender has stored durably ("promised"), or null if it has promised none. */
+  /**
+   * The ID of the revival plan (all participants' reports together) that the sender has "promised", which means stored
+   * durably. Null if the sender has promised no plan.
+   */
   readonly promised: string | null;
 }
 
@@ -137,9 +140,9 @@ export interface Stuck {
    */
   readonly lost: readonly Seat[];
   /**
-   * The validators that still have their stored votes, but do not start this height in the same round as the others. A
-   * revival moves its participants to a new round. These validators have not completed the revival, or took no part in
-   * the revival.
+   * The validators that still have their stored votes, but cannot vote with the others, because they do not start this
+   * height in the same round. This happens when a revival moves its participants to a new round, and these validators
+   * either have not completed that revival or took no part in it.
    */
   readonly apart: readonly Seat[];
   /** The validators without a link to this node. */
