@@ -44,14 +44,14 @@ export function tileOf({ level, index }: NodeId): TileId {
   return { tier: (level - row) / TILE_LEVELS, column: shiftRight(index, TILE_LEVELS - row) };
 }
 
-/** The tiles that hold all of these nodes, each once. */
+/** Returns the tiles that hold these tree nodes, without duplicates. */
 export function tilesOf(nodes: Iterable<NodeId>): readonly TileId[] {
   const tiles = new Map<string, TileId>();
   for (const node of nodes) tiles.set(tileKey(tileOf(node)), tileOf(node));
   return [...tiles.values()];
 }
 
-/** The hash of a node from the bytes of its tile, or undefined if the tile does not contain it yet. */
+/** Reads a tree node's hash from the bytes of its tile. Returns undefined if the tile does not have the node yet. */
 export function readNode(tile: Uint8Array, { level, index }: NodeId): Bytes | undefined {
   const row = level % TILE_LEVELS;
   const column = index & (2 ** (TILE_LEVELS - row) - 1);
@@ -163,9 +163,10 @@ function bytesOf(entries: number): number {
 }
 
 /**
- * Reads the hash of a node in one of `STORED_ROWS`. A tile stores nodes in the order in which they become complete, and
- * lower rows first if one leaf completes several. `entries` is the length of the tile's lowest row when this node
- * becomes complete. `nodes` counts the stored nodes up to and including this one.
+ * Reads the hash of a tree node whose row is in `STORED_ROWS`. A tile stores nodes in the order in which their subtrees
+ * become complete. If one entry completes several nodes, the lower rows come first. So the node's offset follows from
+ * two numbers: `entries`, the length of the tile's lowest row when this node becomes complete, and `nodes`, the number
+ * of stored nodes up to and including this node.
  */
 function readStored(tile: Uint8Array, row: number, column: number): Bytes | undefined {
   const entries = (column + 1) << row;

@@ -91,9 +91,10 @@ export const hasPruned = ({ prunedBelow }: Anchoring, peer: PeerId, height: Heig
   (prunedBelow.get(peer) ?? 0) > height;
 
 /**
- * Cancels the trial, and with it the planned skip to an anchor, if ordinary sync is working. Sync counts as working if
- * it has reached the anchor's height, or has delivered about as much as one full response holds. Less progress does not
- * count, because a faulty peer could otherwise hold the node back by serving one block at a time.
+ * If ordinary sync is working, cancels the planned skip to an anchor by ending the wait for it ({@link Trial}). Sync
+ * counts as working if it has reached the anchor's height, or has delivered about as much as one full response holds.
+ * Less progress does not count, because a faulty peer could otherwise hold the node back by serving one block at a
+ * time.
  */
 export function noteProgress(anchoring: Anchoring, { height, logSize }: Position): void {
   const { trial } = anchoring;

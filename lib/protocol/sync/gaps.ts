@@ -27,7 +27,7 @@ export interface Arrived {
   readonly range: Range | Outline;
 }
 
-/** Limits on which blocks an outline may skip. */
+/** Limits on which blocks sync may skip, by downloading only their transaction IDs (an outline). */
 export interface Reach {
   /**
    * The height of the checkpoint (a block that the node is configured to trust), or 0 if there is none. No outline
@@ -60,7 +60,7 @@ export const FAR_BEHIND = (RANGES_AHEAD_MAX + 1) * RANGE_BLOCKS_MAX;
 export interface Gap {
   readonly from: Height;
   readonly count: number;
-  /** The minimum count to request, even from a peer that has fewer blocks. Default: 1. */
+  /** The minimum number of blocks to request, even from a peer that has fewer. Default: 1. */
   readonly least?: number;
 }
 
@@ -78,7 +78,11 @@ export const blocksOf = (range: Range | Outline): readonly RangeBlock[] =>
  */
 const NEWEST_WHOLE = RANGE_BLOCKS_MAX;
 
-/** The next outline to request, or an empty list if one is pending. Returns null if full blocks should be requested. */
+/**
+ * Decides whether to skip the blocks after height `last` with an outline, which has only their transaction IDs. Returns
+ * the heights to request, or an empty list if they were already requested. Returns null if the node should request full
+ * blocks instead.
+ */
 export function outlineGaps(
   {
     heads,
@@ -107,7 +111,7 @@ export function outlineGaps(
   return isAsked ? [] : [{ from, count, least: isToTip ? OUTLINED_MIN : 1 }];
 }
 
-/** A request for fewer blocks than this is answered with a range, not an outline. */
+/** The smallest request, in blocks, to which a peer may respond with an outline instead of full blocks. */
 const OUTLINED_MIN = RANGE_BLOCKS_MAX + 1;
 
 export function gaps({ heads, requests, ranges }: Coverage, tipHeight: Height): Gap[] {

@@ -128,8 +128,8 @@ export const createSync = (reach: Reach = { landmark: 0, wholeUntil: IN_ORDER })
 });
 
 /**
- * P43: records a later era, and discards the heights that peers have proven so far, because a revival may have given up
- * those blocks.
+ * P43: records that a revival has begun a later era (range of round numbers). Discards the heights that peers have
+ * proven so far, because the revival may have given up those blocks.
  */
 export function noteEra(sync: Sync, era: number, tipHeight: Height): void {
   if (era <= sync.era) return;
@@ -145,10 +145,10 @@ export function noteHead(sync: Sync, peer: PeerId, height: Height): void {
 }
 
 /**
- * P34: counts the validator set changes since a certificate proved `goal`, the height that sync aims for. After
- * `changesMax` changes, that certificate is no longer trusted, because each of its signers may be a former or a faulty
- * validator. `goal` then falls back to the tip or the checkpoint, and `era` to the tip's era, until a peer proves them
- * again. Returns true if `goal` was lowered.
+ * P34: adds `changes` to `goalAge`, the number of validator set changes since a certificate proved `goal` (the height
+ * that sync aims for). After `changesMax` changes, that certificate is no longer trusted, because each of its signers
+ * may be a former or a faulty validator. `goal` then falls back to the tip or the checkpoint, and `era` to the tip's
+ * era, until a peer proves them again. Returns true if `goal` was lowered.
  * @param tip the certificate of the newest final block
  */
 export function ageGoal(
@@ -217,7 +217,7 @@ export function ban(sync: Sync, peer: PeerId): void {
 export const isAwaited = ({ requests, overdue }: Sync, peer: PeerId, range: Range | Outline): boolean =>
   respondsTo(range, overdue.get(peer)) || respondsTo(range, requests.get(peer));
 
-/** Accepts a range that was requested, even if it is late. Returns false for any other. */
+/** Accepts a peer's response to a sync request, even if it is late. Returns false if it matches no request. */
 export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: number): boolean {
   // The response can match two requests, if the peer timed out and was then asked for the same range again. In that
   // case, measure the response time from the first request.
@@ -238,9 +238,9 @@ export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: 
   const held = sync.ranges.get(range.from);
   if (count === 0) {
     sync.empty.set(peer, request.askedAtMs);
-    // The response is empty. The peer may have the blocks, but no certificate for the last one, which a response must
-    // end with. A longer request could end at a later block that has a certificate. So drop the already downloaded
-    // range that follows the requested blocks, which lets the next request extend into those heights.
+    // The response is empty. A response must end with a block that has a certificate, and the peer may have none for
+    // the last requested block. A longer request could end at a later block that has a certificate. So drop the
+    // downloaded range that follows the requested blocks, which lets the next request extend into those heights.
     sync.ranges.delete(request.from + request.count);
   } else if (held === undefined || count > countIn(held.range)) sync.ranges.set(range.from, { peer, range });
   if (range.type === "range" && count > 0 && request.count > RANGE_BLOCKS_MAX)
@@ -249,8 +249,9 @@ export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: 
 }
 
 /**
- * True if the response is an outline, has all requested blocks, or fills at least half of a range's byte limit. In the
- * last case, the next block may have been too large to fit.
+ * True if the peer has sent as much as can be expected: an outline (the transaction IDs of skipped blocks), all
+ * requested blocks that one range can hold, or at least half of a range's byte limit. In the last case, the next block
+ * may have been too large to fit.
  */
 const isComplete = (range: Range | Outline, { count }: Request): boolean =>
   range.type === "outline" ||
@@ -272,7 +273,10 @@ const respondsTo = (range: Range | Outline, request: Request | undefined): boole
   );
 };
 
-/** Removes and returns the blocks after the tip, if they have arrived. Older blocks are dropped. */
+/**
+ * Removes and returns the downloaded range that continues the chain after the tip, or null if there is none. Drops
+ * downloaded blocks at or below the tip.
+ */
 export function nextRange(sync: Sync, tipHeight: Height): Arrived | null {
   const next = tipHeight + 1;
   for (const [from, { peer, range }] of sync.ranges) {
@@ -296,8 +300,8 @@ export interface Due {
 
 /**
  * Returns the requests to send now. Each free peer is asked for one missing range, up to the highest height that any
- * peer has reported. If the blocks right after the tip are late, a second peer is asked for them too. Heights up to
- * `appliedTo` have arrived and are being checked and stored.
+ * peer has reported. If the blocks right after the tip are late, a second peer is asked for them too.
+ * @param appliedTo the last height that is already being checked and stored; requests start above it
  */
 export function requestsDue(sync: Sync, tipHeight: Height, nowMs: number, appliedTo = tipHeight): Due[] {
   if (sync.heads.size === 0 && sync.requests.size === 0) return []; // Fast path for the usual case.
@@ -338,7 +342,7 @@ function noteLack(sync: Sync, next: Height, nowMs: number): void {
   empty.clear();
 }
 
-/** The peers that have this block and no open request, the quickest first. */
+/** Returns the free peers (those that may be asked now) that have reported at least this height, quickest first. */
 export function freePeers({ heads, requests, sending, empty, paces }: Sync, height: Height): readonly PeerId[] {
   const paceOf = (peer: PeerId): number => paces.get(peer) ?? SECOND_ASKED_MIN_MS;
   return [...heads]
@@ -347,7 +351,7 @@ export function freePeers({ heads, requests, sending, empty, paces }: Sync, heig
     .sort((a, b) => paceOf(a) - paceOf(b));
 }
 
-/** Requests blocks from the quickest free peer that has the first of them. */
+/** Requests the gap's blocks from the quickest free peer that has the gap's first block; null if there is none. */
 export function ask(sync: Sync, gap: Gap, nowMs: number): Due | null {
   const [to] = freePeers(sync, gap.from);
   return to === undefined ? null : askPeer(sync, to, gap, nowMs);
@@ -389,7 +393,7 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   const sample = Math.min(count, SAMPLE_BLOCKS.most, Math.max(SAMPLE_BLOCKS.first, next - first.from));
   // Guess whether the late peer's response is still in transit. If so, the second peer may be asked for only a few
   // blocks, to avoid downloading the whole range twice. The guess is yes if the late peer has delivered a large
-  // response before, or is not ranked as failed. (`putLast` gives a failed peer a pace of at least `TIMEOUT_MAX_MS`.)
+  // response before, or has not failed. (`putLast` sets a failed peer's entry in `paces` to `TIMEOUT_MAX_MS` or more.)
   const mayBeSending = [...requests].some(
     ([peer, request]) => request === first && (transfers.has(peer) || (paces.get(peer) ?? 0) < TIMEOUT_MAX_MS),
   );

@@ -1,4 +1,4 @@
-/** Encodes and decodes messages: a version byte, then the message. Everything else is refused. */
+/** Encodes and decodes messages: a version byte, then the message. The decoder rejects bytes in any other format. */
 
 import { type Bytes, concatBytes, equalBytes } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";

@@ -8,7 +8,7 @@ const MIB = KIB * KIB;
  * size (P1), including the block's header and certificate.
  */
 export const MESSAGE_BYTES_MAX = 4 * MIB + 256 * KIB;
-/** The maximum number of IDs in one announcement or request: 128 KiB. */
+/** The maximum number of transaction IDs in one announcement or request. That many IDs take 128 KiB. */
 export const IDS_PER_MESSAGE_MAX = 4_096;
 /**
  * The approximate size up to which transactions are packed into one message. A single transaction may be larger, if the
@@ -26,7 +26,10 @@ export const RANGE_BLOCKS_MAX = 256;
  * others.
  */
 export const REQUEST_BLOCKS_MAX = 2 ** 32 - 1;
-/** A node stops adding blocks to a `range` message at about this size, so that even a large last block still fits. */
+/**
+ * The approximate limit on the bytes of transactions in one `range` message. The first block is always sent, even if it
+ * is larger.
+ */
 export const RANGE_BYTES = 1.5 * MIB;
 /**
  * The maximum number of transaction IDs in one `outline` message: 1 MiB of IDs. The message must also have room for the
@@ -61,8 +64,8 @@ export const OWN_PUSHED_TX_BYTES_MAX = 16 * KIB;
 
 /**
  * The wire level: a number that tells a peer which of the newer messages a node can decode. Every node announces its
- * level on every link, but only nodes of the previous release read it. Such an older node withholds two things from a
- * peer until the peer has announced this level: the `standing` message, and the blocks of a table whose parameters have
- * changed.
+ * level on every link, but only nodes of the previous release read it. Until a peer has announced this level, such an
+ * older node sends that peer neither the `standing` message (the node's software version and its operator's requests),
+ * nor the blocks of a table whose parameters have changed.
  */
 export const WIRE_LEVEL = 2;

@@ -159,8 +159,8 @@ export interface Anchor {
 
 export interface AnchorStart {
   /**
-   * The sender's newest final block. The blocks after `block`, up to and including `head`, hold at least `dedupWindow`
-   * transactions.
+   * The sender's newest final block. The anchor (`block`) lies far enough below `head` that the blocks after the
+   * anchor, up to and including `head`, hold at least `dedupWindow` transactions.
    */
   readonly head: CertifiedHeader;
   readonly block: RangeBlock;

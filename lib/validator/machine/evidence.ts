@@ -20,9 +20,9 @@ export function onEvidence(context: Context, evidence: Evidence): void {
   const { signingKey } = present(finalTableAt(node, height).validators[evidence.first.seat], "the accused validator");
   const accused = accusedOf(node, signingKey);
   const hasRoom = accused.heights.size < EVIDENCE_PER_KEY_MAX;
-  // Report each height only once. `heights` lists only the stored evidence, so beyond the storage limit the node
-  // remembers just the last reported height (`countedAt`), and ignores evidence at or below it. Little is missed,
-  // because evidence mostly arrives in order of height.
+  // Report each height only once. `heights` lists only the stored evidence. Once the storage limit is reached, the node
+  // remembers just the last reported height (`countedAt`), and ignores evidence at or below that height. Little is
+  // missed, because evidence mostly arrives in order of height.
   if (accused.heights.has(height) || (!hasRoom && height <= accused.countedAt)) return;
   if (hasRoom) {
     accused.heights.add(height);
@@ -59,7 +59,7 @@ export function suspectsOf({ sets }: Pick<NodeState, "sets">, { first }: Evidenc
   return [...new Set(owners.reverse())];
 }
 
-/** Names the signer of each piece of this node's stored evidence. */
+/** Returns the stored evidence with the signer's key added to each piece. The key is null if the signer is unknown. */
 export const withSigners = (node: NodeState, stored: readonly Evidence[]): Accusation[] =>
   stored.map((evidence) => ({
     ...evidence,

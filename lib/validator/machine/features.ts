@@ -12,7 +12,7 @@ import { pumpJoin } from "@/lib/validator/machine/sync/join";
 
 export const FEATURES: readonly Feature[] = [
   SEAT_REQUESTS,
-  // Sealing (encrypted transactions) can release a vote that it was holding back, and that vote can finalize a block.
+  // Sealing (encrypted transactions) can pass on a vote that it was holding back, and that vote can finalize a block.
   // Sealing therefore runs before the entries below, which must see the finalized block.
   SEALING,
   OPERATOR_REQUESTS,

@@ -1,7 +1,7 @@
 /**
  * P24: halts a validator whose consensus core has detected a fork. The validator broadcasts both conflicting
- * certificates, then stores them and halts. It ignores every input except the result of that write, so that it signs
- * nothing while it waits.
+ * certificates, then writes them to its store and halts. While it waits for that write, it ignores all other inputs, so
+ * that it signs nothing.
  */
 import type { Fork } from "@/lib/protocol/chain/certificate";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
@@ -13,7 +13,7 @@ export const forkWrite = (fork: Fork): NodeEffect => ({
   purpose: { type: "fork" },
 });
 
-/** Takes the effects of the input that revealed a fork, and drops all effects after the write that stores the fork. */
+/** Cuts off the effects of an input that revealed a fork, so that the write that stores the fork is the last effect. */
 export const untilFork = (effects: readonly NodeEffect[]): NodeEffect[] =>
   effects.slice(0, effects.findIndex((it) => it.type === "write" && it.purpose.type === "fork") + 1);
 

@@ -8,7 +8,8 @@ import { votingSeats } from "@/lib/validator/machine/requests/absence";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
 /**
- * Returns the reason why this validator must not approve a change now, or undefined if it may approve the change.
+ * Returns the reason why the bridge's handover keeps this validator from approving a validator set change now, or
+ * undefined if there is no such reason.
  * @param leaver the seat whose validator the change removes or replaces; null if the change adds a seat
  */
 export function handoverObstacle(node: NodeState, leaver: Seat | null): string | undefined {
@@ -27,8 +28,9 @@ export function handoverObstacle(node: NodeState, leaver: Seat | null): string |
 }
 
 /**
- * True if the validator with this key can still vote for the bridge's handover after it has lost its seat. To do so it
- * must be allowed to read and to submit (P19, P42). A key that is listed in `submitters` may do both.
+ * True if the validator with this key can still vote for the bridge's handover after it has lost its seat. To vote, it
+ * must be allowed to read the chain and to submit transactions (P19, P42). A key that is listed in the parameter
+ * `submitters` may do both.
  */
 export const canVoteUnseated = ({ table: { params } }: NodeState, key: PublicKey): boolean =>
   (params.submitters ?? params.readers)?.includes(key) ?? true;

@@ -130,8 +130,8 @@ function notePlaces(node: NodeState, entries: readonly Entry[], places: readonly
 }
 
 /**
- * Marks the waiting transactions that a block has made final, so that their lookup results stay valid however long the
- * transactions wait.
+ * Runs when a block has made these IDs final. Sets `isFinal` on the matching transactions in the admission queue, so
+ * that their earlier lookup results stay valid however long the transactions wait.
  */
 export function settleSubmissions({ admission }: NodeState, ids: readonly TxId[]): void {
   if (admission.turns.size === 0 || ids.length === 0) return;
@@ -185,7 +185,7 @@ function takeTurns(context: Context): Storing[] {
     // transaction that has just left the node's deduplication window. The store's window moves a little later, and
     // until then the store would ignore the new submission as a duplicate.
     if (!request.isLookedUp || (!entry.isFinal && isInStoredWindow(node, entry.oldIndex))) continue;
-    // Stop at the first transaction that does not fit. If smaller transactions overtook it, it could wait forever.
+    // Stop at the first transaction that does not fit. It could wait forever if smaller transactions went ahead.
     if (room <= 0 || isLaneFull(node, entry.tx)) break;
     turns.delete(client);
     if (++request.next === request.entries.length) queue.shift();
@@ -202,11 +202,12 @@ function takeTurns(context: Context): Storing[] {
 function take(context: Context, request: RequestId, { retryFrom, isCovered }: Request, entry: Entry): Storing | null {
   const { node } = context;
   const { at, id, tx, isFinal } = entry;
-  // A client retries a submission that got no response, and `retryFrom` is the log size before its first attempt. The
+  // If a client retries a submission that got no response, `retryFrom` is the log size before its first attempt. The
   // retry is late if the deduplication window has moved past that position. The first attempt may then be final
   // although the lookup cannot find it.
   const isLate = !isCovered && retryFrom !== null && !node.pool.laneOf.has(id) && isStale(node, retryFrom);
-  // P40: validate the transaction again, because an amendment may have enabled sealed transactions while it waited.
+  // P40: validate the transaction again. While it waited, an amendment may have enabled sealed transactions, which
+  // reserves a namespace for the validators.
   const refusal = isLate ? LATE_RETRY : (nodeRefusal(node) ?? validateSubmission(tx, node.table.params));
   const added = isFinal ? null : (refusal ?? addSubmission(node, id, tx));
   if (typeof added === "string") return { request, at, id, duplicate: added === "duplicate" };
@@ -289,8 +290,8 @@ function isNextTooLarge(node: NodeState): boolean {
 }
 
 /**
- * Refuses all waiting submissions once the local lane has been full for `FULL_WAIT_MS`. They are refused together, so
- * that no submission overtakes an earlier one that was refused.
+ * If the local lane (the mempool's queue for this node's own clients) has been full for `FULL_WAIT_MS`, refuses all
+ * waiting submissions. They are refused together, so that no submission overtakes an earlier one that was refused.
  */
 function watchFullLane(context: Context): void {
   const { node, now } = context;
@@ -325,7 +326,9 @@ function removeRest({ admission: { requests, turns } }: NodeState, id: RequestId
   return rest;
 }
 
-/** Responds to a request once each of its transactions has a response. */
+/**
+ * Records the response for one transaction of a request. Responds to the request once no transaction lacks a response.
+ */
 function respond({ node: { admission }, out }: Context, id: RequestId, at: number, response: SubmitResponse): void {
   if (id === NO_REQUEST) return void out.push({ type: "respond", request: id, responses: [response] });
   const request = present(admission.requests.get(id), "a request without a response");

@@ -132,8 +132,8 @@ function verifyAnswers({ node, out }: Context, from: PeerId, answers: readonly C
   const ids = answers.map(({ id }) => id);
   const txs = answers.map(({ tx }) => tx);
   const signers = answers.map(({ signer }) => signer);
-  // P38: answers have a higher lookup limit, so they get in even if the sender's other transactions have used up the
-  // normal limit.
+  // P38: answers (the validators' decryption shares) have a higher lookup limit, so they are accepted even if the
+  // sender's other transactions have used up the normal limit.
   if (!mayLookUp(node, from, loadOf(ids, txs), 2 * LOOK_UPS_PER_PEER_MAX)) return;
   const purpose = { type: "deliver", from, txs, after: [], signers, pendingAt, tip: node.core.tip.height } as const;
   out.push({ type: "verifyAnswers", delivery: { ids, purpose }, checks: answers.map(({ check }) => check) });
@@ -190,7 +190,8 @@ export function onDelivered(
   const added: TxId[] = [];
   const orphans: TxId[] = [];
   let isFull = false;
-  // The deduplication window may have moved during the lookup, so check again that "not found" means "not final".
+  // The deduplication window may have moved during the lookup. If it has moved too far, a transaction that the lookup
+  // did not find may still be final.
   const isTooOld = isStale(node, pendingAt) || !hasWindow(node);
   // If the table's `submitters` rule excludes this peer, `txs` can only be validator set changes. The loop below checks
   // again that each change is new, because the same change with another salt (and so another ID) may have entered the
@@ -211,7 +212,8 @@ export function onDelivered(
     // store was being queried.
     if (node.mempool.wants.byId.get(id)?.needed && got(node.mempool.wants, id)) supplyBody(context, id, tx);
     if (signer !== undefined || isTooOld || (!isAllowed && isChangePooled(node, tx))) continue;
-    // P40: check the namespace again, because an amendment may have enabled sealed transactions during the lookup.
+    // P40: check the namespace again. During the lookup, an amendment may have enabled sealed transactions, which
+    // reserves a namespace for the validators.
     if (isReserved(node.table.params, tx)) continue;
     // An orphan is a held transaction whose predecessor is final. This node requests a new orphan again at once, to
     // learn its current predecessor. If the peer responds with the same final predecessor, the peer is behind, so this
@@ -293,7 +295,7 @@ function requestAgain(context: Context, from: PeerId, ids: readonly TxId[]): voi
 
 /**
  * Runs when a peer's transactions have entered the mempool.
- * @param unspread those of the transactions that the sender has not sent to every validator
+ * @param unspread the subset of `ids` that the peer has not sent to every validator
  */
 function onPooled(context: Context, from: PeerId, ids: readonly TxId[], unspread: readonly TxId[]): void {
   const { node } = context;
@@ -327,8 +329,8 @@ export function onAnnounce(context: Context, from: PeerId, ids: readonly TxId[])
 }
 
 /**
- * Counts a new store lookup against the peer's limit on lookups in progress, and returns true. Returns false if the
- * peer has already reached the limit (P23).
+ * P23: adds a new store lookup, of weight `load`, to the peer's lookups in progress, and returns true. If the peer has
+ * already reached its limit, adds nothing and returns false.
  */
 function mayLookUp({ peers }: NodeState, from: PeerId, load: number, max = LOOK_UPS_PER_PEER_MAX): boolean {
   const peer = peers.get(from);

@@ -1,8 +1,8 @@
 /**
  * P19: on a table with a deduplication window, a node that has just started makes submissions wait, without a response.
- * The node may be far behind, and about to skip ahead to a recent final block (an anchor). Every transaction that the
- * node had accepted would then expire. The reason is that a client may also have submitted the transaction to another
- * node, so it may be in a skipped block, and this node could not tell.
+ * The node may be far behind, and about to skip ahead to a recent final block (an anchor). After such a skip, the node
+ * cannot tell whether a pending transaction is in a skipped block, because the client may also have submitted it to
+ * another node. Every transaction that the node had accepted would therefore expire.
  */
 import { isSyncing } from "@/lib/protocol/sync/sync";
 import { type Context, towardsSeats } from "@/lib/validator/machine/state/context";

@@ -1,7 +1,7 @@
 /**
  * P19: sends a few small transactions through the round's proposer instead of broadcasting them. A validator does so at
- * a large table whose validators have low latency to each other and are short of CPU time. If each of n validators
- * broadcast its transactions, the broadcasts would need n / 4 times as many messages as the round's votes.
+ * a large table whose validators have low latency to each other and are short of CPU time. If all n validators were to
+ * broadcast their transactions, they would send n / 4 times as many messages for transactions as for the round's votes.
  */
 import { proposerOf } from "@/lib/protocol/chain/delegation";
 import type { TxId } from "@/lib/protocol/chain/ids";

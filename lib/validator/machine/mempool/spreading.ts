@@ -61,8 +61,8 @@ export function scheduleFlush({ node, out }: Context, delayMs: number): void {
 }
 
 /**
- * Schedules a flush for the transactions that observers have delivered. The delay grows only if a sustained stream of
- * batches exceeds `FORWARD_RATE`.
+ * Schedules a flush of the outbox, to forward the transactions that observers have delivered. The delay is
+ * `FORWARD_DELAY_MS`, or longer while batches exceed `FORWARD_RATE`.
  */
 export function scheduleForward(context: Context): void {
   const { node, now } = context;
@@ -126,10 +126,10 @@ export function forwardersAmong({ core, peers, table }: NodeState, to: readonly 
 }
 
 /**
- * Relieves an observer's uplink. If the observer's oldest transaction has been pending for a whole round timeout, the
- * uplink may be overloaded. Among the distant (high-latency) validators, the observer then announces its large
- * transactions to only f + 1, so that at least one is honest. These validators forward the transactions over their own
- * uplinks.
+ * Picks the validators that forward an observer's large transactions when the observer's uplink may be overloaded, that
+ * is, when its oldest transaction has been pending for a whole round timeout. The observer then announces large
+ * transactions to only f + 1 of the distant (high-latency) validators, of which at least one is honest. These
+ * validators forward the transactions over their own uplinks.
  * @returns those f + 1 validators, or null if the node announces to all validators
  */
 export function spreadersAmong({ node, now }: Context, to: readonly PeerId[]): readonly PeerId[] | null {
@@ -193,7 +193,7 @@ export function onRemind(context: Context): void {
   const late = (node.mempool.toRemind ?? []).filter((id) => pooledTx(node.pool, id) !== undefined);
   node.mempool.toRemind = null;
   const to = towardsSeats(context);
-  // Resend the submitter proof first, because a peer that has missed the proof ignores the announcement.
+  // First resend the proof that this node may submit, because a peer that lacks the proof ignores the announcement.
   if (late.length > 0) for (const peer of to) proveSubmitter(context, peer);
   // The announcement causes no needless requests. On each link, it arrives after the transactions that were sent
   // earlier, so a peer requests only the transactions that it has lost.

@@ -67,8 +67,8 @@ export function onSubmitterProved({ node }: Context, from: PeerId, key: PublicKe
 }
 
 /**
- * Reports the accepted transactions that this node can no longer send. Call at startup and when the validator set
- * changes.
+ * If this node has lost the right to submit, reports in the trace its accepted transactions that peers now refuse. Call
+ * at startup and when the validator set changes.
  */
 export function reportUnsendable(context: Context): void {
   const { node } = context;
@@ -84,8 +84,8 @@ export function reportUnsendable(context: Context): void {
 export function isNewChange(context: Context, from: PeerId, id: TxId, tx: Transaction, pendingAt: number): boolean {
   const { node, now } = context;
   const peer = node.peers.get(from);
-  // Accept only the one-byte salt that a newcomer uses. No signature covers the salt, so a longer salt could carry the
-  // peer's own data into the log.
+  // Accept a salt of at most one byte, which is the length that a newcomer uses. No signature covers the salt, so the
+  // peer could use a longer salt to put its own data into the log.
   if (tx.namespace !== CHANGES_NAMESPACE || tx.salt.length > 1 || peer?.change !== null) return false;
   if (peer.forgedAtMs !== undefined && now.monotonicMs - peer.forgedAtMs < FORGED_PAUSE_MS) return false;
   if (isChangePooled(node, tx)) return false;
@@ -94,7 +94,10 @@ export function isNewChange(context: Context, from: PeerId, id: TxId, tx: Transa
   return verdict === "valid";
 }
 
-/** True if the mempool holds a valid transaction for the same change, with any salt or choice of approvals. */
+/**
+ * True if the mempool holds a valid transaction for the same validator set change as `tx`, even with another salt or
+ * other approvals.
+ */
 export function isChangePooled({ pool, table, blocks }: NodeState, tx: Transaction): boolean {
   const idOf = (each: Transaction | undefined) => {
     const approved = changeIn(each);

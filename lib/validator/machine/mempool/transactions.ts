@@ -82,8 +82,8 @@ export const nodeRefusal = (node: NodeState): Rejection | undefined =>
   submitterRefusal(node) ?? (node.storageFull ? DISK_FULL : undefined);
 
 /**
- * Adds a submission that is not final to the mempool. This node does not propose the transaction until
- * {@link confirmStored} has run.
+ * Adds a submission to the mempool. The caller must have checked that the transaction is not final. This node does not
+ * propose the transaction until {@link confirmStored} has run.
  */
 export const addSubmission = (node: NodeState, id: TxId, tx: Transaction, isChange = false): Added =>
   logRefusal(node, id, isChange) ?? submitToPool(node.pool, id, tx);
@@ -92,9 +92,9 @@ export const addSubmission = (node: NodeState, id: TxId, tx: Transaction, isChan
  * Builds the write that stores these submissions. If a client has submitted a transaction a second time, it is written
  * again, because the first write may not have finished.
  *
- * On a table with a deduplication window, the transaction is not written again once the first write has finished.
- * Before the second write runs, a block or an anchor could delete the transaction from the store. The second write
- * would then bring it back as pending.
+ * On a table with a deduplication window, the second write is skipped if the first write has finished. Otherwise a
+ * final block or an anchor (a skip to a recent final block) could delete the transaction from the store in between, and
+ * the second write would bring it back as pending.
  */
 export const batchOf = ({ pool, table }: NodeState, taken: readonly Storing[]): WriteBatch => ({
   pool: taken
@@ -183,9 +183,9 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     const tx = (getsPending ? pooledTx(node.pool, id) : undefined) ?? bodyIn(node.blocks.assembly, id) ?? final.get(id);
     const isNews = (named: TxId | null | undefined) => ![named, undefined].includes(predecessorToSend(node.pool, id));
     if (tx === undefined) continue;
-    // An urgent request is served even if an earlier copy may still be in transit. A request for a large transaction
-    // counts as urgent only after a round has failed. Otherwise a needless second copy would delay the next round, and
-    // that delay would cause another needless copy.
+    // If this node is a validator and a proposed block lists the transaction, the request is urgent, and is served even
+    // if an earlier copy may still be in transit. For a large transaction, this applies only after a round has failed.
+    // Otherwise a needless second copy would delay the next round, and that delay would cause another needless copy.
     const isWorthIt = hasRoundFailed || encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
     const isUrgent = isWorthIt && node.core.seat !== null && bodyIn(node.blocks.assembly, id) !== undefined;
     if (sent !== undefined && !takeRequest(sent, id, context.now.monotonicMs, isNews, isUrgent)) continue;

@@ -73,8 +73,8 @@ export function expirePending(context: Context): void {
   noteDroppedAnswers(node);
   emptyPool(pool);
   node.mempool.early.clear();
-  // S16: send the peers an empty `hello`, so that their next transactions do not depend on predecessors that this node
-  // has just dropped (spreading.ts).
+  // S16: send the peers an empty `hello`, which tells them that this node has lost its mempool (spreading.ts).
+  // Otherwise they would assume that this node still has the predecessors of the transactions that they send next.
   sendTo(context, neighbours(context), { type: "hello", sealed: null });
   for (const request of node.admission.requests.values()) request.isCovered = false;
   for (const id of [...node.mempool.wants.byId.keys()]) got(node.mempool.wants, id);
