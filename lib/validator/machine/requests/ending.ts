@@ -68,10 +68,10 @@ export function endOvertaken(node: NodeState, since: Height): void {
     // but the change to B may yet become final. The correction therefore stays until the validator set changes.
     if (isFulfilled(node, motion)) return corrects.length === 0 || newer.length > 0;
     if (motion.type === "remove") return newer.some(({ seats }) => !hasKey(seats, motion.key));
-    // A final amendment of the same parameter should end the motion. If `seen` is null, this node does not know what
-    // the newer changes contain. To be safe, any newer change then ends the motion if the table has ever been amended.
-    // Comparing the old and new parameters is not enough, because some amendments leave them equal, such as one that
-    // revokes a key that was not listed.
+    // A final amendment of the same parameter should end the motion. If `seen` is null, this node cannot tell whether a
+    // change after `since` was such an amendment. If the table has ever been amended, the node then ends the motion
+    // after any change, to be safe. Comparing the old and new parameters is not enough, because some amendments leave
+    // them equal, such as one that revokes a key that was not listed.
     if (seen === null) return newer.length > 0 && table.isAmended === true;
     if (corrects.includes(changeIdOf(table.networkId, seen))) return false;
     return seen.type === "amend" && sharesSubject(seen.amendment, motion.amendment);
@@ -91,9 +91,10 @@ function soleChangeSince(node: NodeState, since: Height): TableChange | null {
 }
 
 /**
- * Migrates the amendment requests that release 1.2.0 stored. Ends a request if any final amendment has changed a
- * parameter or key list that the request names. Release 1.2.0 should have ended such a request if the amendment came
- * later, but did not. The stored record does not show which came first, so this function ends the request either way.
+ * Migrates the amendment requests that were stored by version 1.2.0. Ends a request if any final amendment has changed
+ * a parameter or key list that the request names. If the amendment came after the request, the request is obsolete, but
+ * version 1.2.0 kept it. The stored record does not show which came first, so this function ends the request either
+ * way.
  */
 export function endAmendedSubjects(node: NodeState): void {
   const history = node.sets.map(({ from }) => finalTableAt(node, from).params);

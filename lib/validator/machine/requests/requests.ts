@@ -90,9 +90,9 @@ export function pumpRequests(context: Context, hasMoved: boolean): void {
 }
 
 /**
- * Sends this node's standing (its release and its operator's requests) to the peers, if the standing has changed. A
- * change that affects only the vouches is rate-limited by `VOUCH_NEWS_RATE`. Above that rate, the function sets
- * `isVouchHeld`, and a later call sends the standing.
+ * Sends this node's standing (its software version and its operator's requests) to the peers, if the standing has
+ * changed. A change that affects only the vouches is rate-limited by `VOUCH_NEWS_RATE`. Above that rate, the function
+ * sets `isVouchHeld`, and a later call sends the standing.
  */
 function announceStanding(context: Context): void {
   const { node, now } = context;
@@ -116,9 +116,9 @@ const isSame = (a: Standing, b: Standing | undefined): boolean => JSON.stringify
 
 /**
  * Writes the operator's requests to the store.
- * @param promise the state of a revival that this validator has just agreed to or resumed voting under (reviving.ts).
- * The validator's report for that revival is stored with the requests. One write covers both, so that a restart never
- * finds the state of one revival together with the report for another.
+ * @param promise the revival's new state, if this validator has just promised to follow a revival plan or has resumed
+ * voting (reviving.ts). The validator's report for that revival is stored with the requests. One write covers both, so
+ * that a restart never finds the state of one revival together with the report for another.
  */
 function store({ node, now, out }: Context, promise: WriteBatch | undefined): void {
   const { requests } = node.seating;
@@ -176,8 +176,8 @@ export function restoreRequests(node: NodeState, { setFrom, items, ignoringOlder
 }
 
 /**
- * Ends the outdated requests in a record that release 1.2.0 stored. That release kept a request even after a later
- * request had replaced it. All requests in such a record have the same lifetime, so their expiry times show which
+ * Ends the outdated requests in a record that was stored by version 1.2.0. That version kept a request even after a
+ * later request had replaced it. All requests in such a record have the same lifetime, so their expiry times show which
  * request came later.
  */
 function migrate(node: NodeState): void {
@@ -211,16 +211,16 @@ export function sendStanding(context: Context, peers: readonly PeerId[]): void {
 }
 
 /**
- * Resends this node's standing (its release and its operator's requests). A peer may have missed the message, for
- * example because the table restricts who may read it, and the peer had no read access at the time (P42).
+ * Resends this node's standing (its software version and its operator's requests). A peer may have missed the message,
+ * for example because the peer had no read access to the table at the time (P42).
  */
 export function repeatStanding(context: Context): void {
   if (context.node.seating.requests.told !== null) sendStanding(context, neighbours(context));
 }
 
 /**
- * Records a peer's standing (its release and its operator's requests). An observer's standing is recorded too, because
- * this node may be behind, and may learn later that the sender is a validator.
+ * Records a peer's standing (its software version and its operator's requests). An observer's standing is recorded too,
+ * because this node may be behind, and may learn later that the sender is a validator.
  */
 export function onStanding(context: Context, from: PeerId, standing: Standing): void {
   const { node } = context;
@@ -240,8 +240,8 @@ export const nonReaders = (context: Context): readonly PeerId[] =>
   neighbours(context).filter((id) => !mayRead(context.node, context.node.peers.get(id)));
 
 /**
- * Sends this node's height to the peers that have just gained read access to the table, because this node's operator
- * has vouched for them (P42). `announceStanding` sends the standing to those peers.
+ * Sends this node's height to the peers that have just gained read access to the table through a vouch by this node's
+ * operator (P42). `announceStanding` tells those peers the operator's requests.
  * @param shutOut the peers that had no read access before the operator's request
  */
 export function greetAdmitted(context: Context, shutOut: readonly PeerId[]): void {
@@ -262,8 +262,8 @@ function isNewReader(node: NodeState, peer: Neighbour | undefined): boolean {
 }
 
 /**
- * P42: sends this node's height and standing to the peers, if the table restricts read access (`readers`). A peer that
- * has only just gained access has received neither.
+ * P42: if the table restricts read access (`readers`), sends the peers this node's height and standing (its software
+ * version and its operator's requests). A peer that has only just gained access has received neither.
  * @param peers the recipients; all peers by default. When handling a peer's message, pass only the peers whose access
  * the message can have changed, so that one message cannot trigger a broadcast (P23).
  */

@@ -37,8 +37,8 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 
 /**
- * Returns this node's seat, even if `core.seat` is null only because the validator has lost its stored votes. That
- * happens at a table of at most three validators, where such a validator cannot recover and becomes an observer (P17).
+ * Returns this node's seat. Unlike `core.seat`, the result stays set if the validator has become an observer because it
+ * has lost its stored votes. That happens at a table of at most three validators, where it cannot recover (P17).
  */
 export const heldSeat = ({ core, table, signingKey }: NodeState): Seat | null =>
   core.seat ?? (core.hasLostSeat && signingKey !== null ? seatOf(table, signingKey) : null);
@@ -62,9 +62,9 @@ export const boundOf = ({ core: { revival, tip } }: NodeState): Revival | null =
   revival !== undefined && tip.height <= revival.height + 1 ? revival : null;
 
 /**
- * Returns the validators that cannot vote, if they are so many that the table has no quorum. Returns null if a quorum
- * can vote, or if the only cause is that validators are offline. The other possible causes are that a validator has
- * lost its stored votes, or that an earlier revival has left it in a different round from the others.
+ * If the table is stuck, returns the validators that cannot vote. A validator cannot vote if it is offline, has lost
+ * its stored votes, or is in a different round from the others because of an earlier revival. Returns null if a quorum
+ * can still vote, or if all the validators that cannot vote are merely offline.
  * @param without the keys of validators that count as absent even if they are connected. Operators need this option
  * because a faulty validator can falsely claim to be voting, and so hide that the table is stuck.
  */
@@ -99,7 +99,8 @@ function lackOf(node: NodeState, without: readonly PublicKey[], tolerated: numbe
   const absent = seats.filter((seat) => !linked.has(seat));
   const others = seats.filter((seat) => linked.has(seat) && !lost.includes(seat));
   // Validators can vote together only if they start this height in the same round. Find each validator's starting
-  // round: 0 without a revival, the revival's round once the revival is open, and null if the validator cannot vote.
+  // round. It is 0 without a revival, and the revival's round if the validator has resumed voting after a revival. It
+  // is null if a revival keeps the validator from voting.
   const revivalOf = (seat: Seat) => revivalAt({ revival: linked.get(seat)?.bound ?? undefined }, core.current.height);
   const starts = others.map((seat) => {
     const revival = revivalOf(seat);
@@ -163,10 +164,10 @@ export function validateRevival(node: NodeState, tipId: BlockId, without: readon
 }
 
 /**
- * Returns an error if a participant in the revival runs a release before 3.0.0. Call this function only for a revival
- * that may lose blocks. Such a revival starts a new era (range of round numbers), and older releases can vote only in
- * era 0. Staying in era 0 to suit them would be unsafe, because a faulty validator could force that by claiming to run
- * an old release.
+ * Returns an error if a participant in the revival runs a software version older than 3.0.0. Call this function only
+ * for a revival that may lose blocks. Such a revival starts a new era (range of round numbers), and older versions can
+ * vote only in era 0. Falling back to era 0 for them would be unsafe, because a faulty validator could force the
+ * fallback by claiming to run an old version.
  */
 function validateReleases({ table, peers }: NodeState, without: readonly PublicKey[]): string | undefined {
   for (const { seat, standing } of peers.values()) {
@@ -189,13 +190,14 @@ export function requestRevival({ node, now }: Context, without: readonly PublicK
 }
 
 /**
- * Limits how far a revival may jump ahead in rounds. A height has a finite number of rounds, and a validator that has
- * promised to continue in some round never goes back. Without a limit, one false report could use up all rounds.
- * - Each time the operator requests a revival, this validator may promise a round that is this much higher.
+ * The step by which a revival may jump ahead in rounds. A height has a finite number of rounds, and a validator that
+ * has promised to continue in some round never goes back. Without a limit, one false report could use up all rounds.
+ * The value sets three limits:
+ * - Each time the operator requests a revival, the highest round that this validator may promise rises by this value.
  * - The last rounds of a height stay reserved: this many for each validator that the operators could still name as
  *   absent. A faulty validator therefore cannot use up the rounds that a later revival without it would need.
- * - Each request also lets the validator promise an era that is this many eras further ahead. That limit counts from
- *   the validator's current era, or from the era that its clock gives if that is later.
+ * - Each request also raises the highest era (range of round numbers) that the validator may promise by this value.
+ *   That limit counts from the validator's current era, or from the era that its clock gives if that is later.
  */
 const ROUNDS_PER_REQUEST = 256;
 
@@ -281,17 +283,19 @@ function eraByClocks(reports: readonly RevivalReport[]): number {
 }
 
 /**
- * The number of hexadecimal digits in each half of a revival plan's ID. The first half is a hash of the nonces, so it
- * changes only when an operator makes a new request. The second half is a hash of the participants' whole reports.
+ * The number of hexadecimal digits in each half of a revival plan's ID. The first half is a hash of the times of the
+ * operators' requests (`nonce`), so it changes only when an operator makes a new request. The second half is a hash of
+ * the participants' whole reports.
  */
 const HALF = 32;
 const hasOtherRequests = ({ promised }: RevivalStanding, { id }: Plan): boolean =>
   promised !== null && !promised.startsWith(id.slice(0, HALF));
 
 /**
- * Advances the revival after every input. Promises the plan once all participants have reported, and opens the plan
- * (resumes voting) once all have promised it. Returns the data that the caller must store in the same write as the
- * operator's requests, so that the data is durable before any vote that the revival allows.
+ * Advances the revival after every input. Once all participants have sent their reports, this validator promises to
+ * follow the plan that results from the reports. Once all have promised the same plan, the validator resumes voting
+ * (opens the plan). Returns the data that the caller must store in the same write as the operator's requests, so that
+ * the data is durable before any vote that the revival allows.
  */
 export function pumpRevival(context: Context): WriteBatch | undefined {
   const { node } = context;
@@ -306,9 +310,10 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   if (!standings.every((each) => each !== null)) return;
   const plan = planOf(node, standings);
   // The plan may have changed since this validator promised it:
-  // - If an operator has made a new request, peers may already have voted under the old plan. Rebuild the own report.
-  // - If only a report has changed, no peer can have voted under the old plan. Keep the own report, because rebuilding
-  //   it changes the plan again, and the reports might never settle.
+  // - If an operator has made a new request, peers may already have voted under the old plan. Rebuild this validator's
+  //   report.
+  // - If only a report has changed, no peer can have voted under the old plan. Keep this validator's report, because
+  //   rebuilding it would change the plan again, and the reports might never settle.
   if (hasOtherRequests(own, plan)) return refresh(node, own);
   if (!isPossible(node, plan, standings.length) || !isEraPossible(context, own.report, plan, standings)) return;
   if (standings.some((each) => hasOtherRequests(each, plan))) return;
@@ -330,7 +335,7 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
 }
 
 /**
- * True if this validator may promise the revival plan, which has two conditions:
+ * True if this validator may promise to follow the revival plan. Both of these conditions must hold:
  * - The plan's round is within the limits described at `ROUNDS_PER_REQUEST`.
  * - If the plan has a finality vote, this validator holds an attestation certificate from that vote's round or a later
  *   one. The table cannot continue without the certificate. If the participant that reported the vote is honest, it has

@@ -161,9 +161,9 @@ export function repeatAsks(context: Context): void {
 }
 
 /**
- * P41: if the operator has asked to leave the table, keeps a valid request for the removal of this validator's seat
- * open. The operator's decision lasts, but the seat request is lost in a restart, becomes invalid when the validator
- * set changes, and expires at a fixed height. This function then creates a new seat request.
+ * P41: if the operator has asked to leave the table without a successor, renews the seat request that asks for this
+ * validator's removal. The operator's decision lasts, but the seat request is lost in a restart, becomes invalid when
+ * the validator set changes, and expires at a fixed height. In each case this function creates a new seat request.
  */
 function renewRemoval(context: Context): void {
   const { node } = context;
@@ -177,8 +177,9 @@ function renewRemoval(context: Context): void {
 /**
  * P31: decides whether this validator approves a validator set change. Returns:
  * - `vouched` for a manual approval, given if the local user's vouch covers the change, or if the change removes a
- * validator at that validator's own request;
- * - `unvouched` for an automatic approval, given if any other newcomer replaces an absent or departing validator;
+ *   validator at that validator's own request;
+ * - `unvouched` for an automatic approval, given if a newcomer replaces an absent or departing validator, and no vouch
+ *   covers the change;
  * - null if this validator does not approve the change.
  */
 function approvalKindFor(context: Context, { change, approvals }: SeatRequest): "vouched" | "unvouched" | null {

@@ -171,13 +171,13 @@ export function submitOwn(context: Context, ask: SeatRequest): void {
  * P36: true if this node knows that its key had no seat before the node started. A key file can outlive its store, so a
  * key that had a seat may have signed votes that this store lacks.
  *
- * Each validator reports its height after the node starts. The node has its proof once its tip has reached q of these
- * heights without a change that gives the key a seat. The reason: if such a change was final before the start, one of
- * those q validators is honest and voted for the change's block. That validator's reported height is at or above that
- * block's height, so the node would have applied the change by now. Any change above the tip thus became final after
- * the start.
+ * Each validator reports its height after the node starts. The node waits until its tip is at or above the heights that
+ * q validators have reported. If no change up to the tip gives the key a seat, the key had no seat at the start. The
+ * reason: if such a change was final before the start, one of those q validators is honest and voted for the change's
+ * block. That validator's reported height is at or above that block's height, so the node would have applied the change
+ * by now. Any change above the tip thus became final after the start.
  *
- * Any q validators will do, so one that reports a false height cannot keep the newcomer out.
+ * Any q validators will do, so a validator that reports a false height cannot keep the newcomer out.
  */
 function provesUnseated({ node, out }: Context): boolean {
   const { seating, table, core } = node;

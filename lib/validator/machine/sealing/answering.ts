@@ -51,10 +51,10 @@ export function restoreAnswering({ node, out }: Context): void {
 }
 
 /**
- * Handles a node that has skipped ahead to a recent block (the anchor). The skipped blocks may hold envelopes that this
- * validator should have answered, and it cannot download them. Sets `lostHeight` to the newest skipped height at which
- * the validator had a seat and answers still count. Call this function after the node has applied the validator set
- * changes up to the anchor.
+ * Records that this validator may owe answers to blocks that it skipped when it jumped ahead to a recent block (the
+ * anchor). The validator cannot download those blocks. Sets `lostHeight` to the newest skipped height at which the
+ * validator had a seat, and for which answers still count. Call this function after the node has applied the validator
+ * set changes up to the anchor.
  */
 export function oweBelowAnchor({ node }: Pick<Context, "node">, anchor: Height, tip: Height): void {
   if (!mayAnswer(node)) return;
@@ -163,9 +163,8 @@ export function onAnswering(context: Context, input: AnsweringInput): readonly H
   answering.owed.delete(height);
   if (answers === null) return markUnseen(node, height, height + 1).map((unread) => unread.height);
   // Every honest validator splits its shares for a block into the same number of answers, so record this validator's
-  // count as `answersEach`. Do not record the count if these answers cover only some of the block's envelopes. Such
-  // partial answers occur after a restart, when the validator answers only the envelopes that its final answers do not
-  // cover.
+  // count as `answersEach`. Do not record the count if these answers cover only some of the block's envelopes. That
+  // happens after a restart, when the validator skips the envelopes for which its answers are already final.
   const block = recentBlock(node, height);
   if (owed.txIds.length === block.envelopes) block.answersEach = answers.length;
   const ids = answers.map((tx) => {
@@ -186,8 +185,9 @@ function lookUp({ node, out }: Context, ids: readonly TxId[]): void {
 }
 
 /**
- * Adds the answers that are not final to the mempool's queue (lane) for this validator's answers. Sends the whole
- * transactions to the other validators immediately, instead of announcing their IDs.
+ * Handles the store lookup of this validator's answers. If an answer is not final yet, adds it to the mempool, in the
+ * queue (lane) for this validator's answers. Sends the whole transactions to the other validators immediately, instead
+ * of announcing their IDs.
  */
 export function onAnswersLookedUp(context: Context, ids: readonly TxId[], places: readonly (TxPlace | null)[]): void {
   const { node } = context;
@@ -210,8 +210,9 @@ export function onAnswersLookedUp(context: Context, ids: readonly TxId[], places
 }
 
 /**
- * Runs after every input. Drops the work for blocks that are too old to answer, resends late answers, and starts to
- * answer the oldest block that still needs this validator's answers.
+ * Runs after every input. Stops tracking the blocks that are too old to answer, and resends the answers (transactions
+ * with this validator's key shares) that are slow to become final. Then starts to answer the oldest block that still
+ * needs this validator's answers.
  */
 export function pumpAnswering(context: Context, hasAdvanced: boolean): void {
   const { node, out } = context;

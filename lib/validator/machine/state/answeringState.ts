@@ -22,8 +22,8 @@ export interface Answering {
    */
   lostHeight: Height | null;
   /**
-   * What this node knows about each final block that is recent enough for answers to it to count
-   * (sealing/rules/answerLanes.ts).
+   * What this node knows about each recent final block. A block is recent while a new answer to the block would still
+   * count (sealing/rules/answerLanes.ts).
    */
   readonly recent: Map<Height, RecentBlock>;
   /**

@@ -106,9 +106,10 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   const txs = txsNow(node);
   if (txs >= maxBlockTxs) return maxBlockBytes;
   const failed = roundInEra(core.current.round) - core.current.leaderless;
-  // The byte limit normally corresponds to `txs` transactions. A table with long rounds has time for more bytes, so the
-  // limit corresponds to at least `assumed` transactions: the initial limit for each second of `roundMs`. This
-  // allowance is dropped if slow blocks have cut `txsMax` below the initial limit.
+  // The byte limit is normally `BYTES_PER_TX` for each of the `txs` transactions. A table with long rounds has time for
+  // more bytes, so the byte limit assumes at least `assumed` transactions. That number is the initial transaction limit
+  // times the round's length in seconds, halved for each failed round. It is 0 if slow blocks have cut `txsMax` below
+  // the initial limit.
   const first = firstSize(table);
   const assumed = node.blocks.txsMax < first ? 0 : Math.floor((first * table.params.roundMs) / 1_000 / 2 ** failed);
   const largest = maxTxBytes + BYTES_PER_TX;
@@ -119,8 +120,8 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
 
 /**
  * Returns a block's size, measured in transactions: its transaction count or its bytes divided by `BYTES_PER_TX`,
- * whichever is larger. If a second copy of the block's largest transaction would not fit, the block counts as full, and
- * the result is at least `sizeMax`.
+ * whichever is larger. If the block has too few bytes left under the limit `sizeMax` for another transaction as large
+ * as its largest, the block counts as full, and the result is at least `sizeMax`.
  */
 function sizeOf({ txCount }: Header, body: readonly Transaction[], sizeMax: number): number {
   let [bytes, largest] = [0, 0];
@@ -195,15 +196,16 @@ function shrink(node: Sizing, slow: SlowBlock): void {
   // One faulty leader may have delayed all the slow blocks, so their size may not be the cause. Lower the limit only
   // slightly (by at most the factor `GROWTH`), and only for the first slow block.
   else if (blocks.length === 1) node.blocks.txsMax = Math.max(slow.fitting, Math.ceil(node.blocks.txsMax / GROWTH));
-  // After a confirmed cut, forget the older slow blocks but keep the newest. With an empty list, the next slow block
-  // would count as the first again, so one faulty leader could lower the limit once more through the branch above.
+  // If the limit was cut because no faulty leader alone can explain the slow blocks, keep only the newest slow block.
+  // With an empty list, the next slow block would count as the first again, so one faulty leader could lower the limit
+  // once more through the branch above.
   node.bySeat.slowBlocks = isConfirmed ? [{ ...slow, fitting: node.blocks.txsMax }] : blocks;
 }
 
 /**
- * Returns a block size limit that one faulty validator cannot force down. For each validator, supposes that it is the
- * faulty one: ignores the blocks that it led, and takes the lowest `fitting` of the other blocks. Returns the highest
- * of these results, which is infinity if one validator led all the blocks.
+ * Returns a block size limit that one faulty validator cannot force down. Any leader may be the faulty one, so the
+ * function computes one limit for each leader: the lowest size estimate (`fitting`) among the slow blocks that this
+ * validator did not lead. The result is the highest of these limits, or infinity if one validator led all the blocks.
  */
 function fittingWithoutAnyOne(blocks: readonly SlowBlock[]): number {
   const without = (seat: Seat): number =>

@@ -67,8 +67,8 @@ export interface Hold {
   readonly from: Height;
   readonly reason: string;
   /**
-   * True if the feature sets `joining.mayPruneMore` whenever it releases blocks by raising `from`. If false, the
-   * pruning code learns of released blocks only by calling `keepFrom` periodically.
+   * True if the feature sets `joining.mayPruneMore` whenever it raises `from`, and so allows more blocks to be pruned.
+   * If false, the pruning code notices a higher `from` only by calling `keepFrom` periodically.
    */
   readonly isReported: boolean;
 }

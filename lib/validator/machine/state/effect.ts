@@ -74,7 +74,7 @@ export type NodeEffect =
   | { readonly type: "reconsider"; readonly from: PeerId; readonly message: WireMessage }
   /** Perform a store call or a signature check for the history fetcher, which downloads old blocks (P22). */
   | { readonly type: "historyIo"; readonly io: HistoryIo }
-  /** Answer a client that is waiting for old blocks to be downloaded. `blocks` is empty if nothing was downloaded. */
+  /** Respond to a client that waits for old blocks to be downloaded. `blocks` is empty if nothing was downloaded. */
   | { readonly type: "answerReader"; readonly reader: number; readonly blocks: readonly FinalBlock[] }
   /** Respond to a submission, with one response for each transaction of the request. */
   | { readonly type: "respond"; readonly request: RequestId; readonly responses: readonly SubmitResponse[] }
@@ -142,7 +142,7 @@ export type LookUpPurpose =
       readonly type: "deliver";
       readonly from: PeerId;
       readonly txs: readonly Transaction[];
-      /** The sender's mempool lane, recorded here in case the sender's link closes during the lookup. */
+      /** The sender's queue (lane) in the mempool, recorded here in case the sender's link closes during the lookup. */
       readonly lane?: LaneId;
       /** For each transaction, the ID of the transaction that must be ordered before it, if any (P19). */
       readonly after: readonly (TxId | null)[];
@@ -153,7 +153,10 @@ export type LookUpPurpose =
       readonly pendingAt: number;
       /** The sender has sent the transactions to every validator (P19). */
       readonly toAll?: true;
-      /** The key that signed each transaction. Present only if the transactions are answers (P38). */
+      /**
+       * The key that signed each transaction. Present only if the transactions are answers, which hold validators'
+       * decryption shares (P38).
+       */
       readonly signers?: readonly PublicKey[];
       readonly tip: Height;
     }
@@ -187,7 +190,10 @@ export type NodeInput =
       readonly seat: number | null;
       /** The signing key of a peer that has no seat yet but may request one (P31). */
       readonly key?: PublicKey | null;
-      /** The peer's session key, which a submitter proof must name (P19). */
+      /**
+       * The peer's session key, from the link's handshake. The peer's proof that it may submit transactions (its
+       * submitter proof) counts only if the proof names this key (P19).
+       */
       readonly session?: string | null;
     }
   | { readonly type: "peerDown"; readonly peer: PeerId }
@@ -243,7 +249,7 @@ export type NodeInput =
    */
   | { readonly type: "leave"; readonly successor: PublicKey | null }
   | { readonly type: "operatorRequest"; readonly request: OperatorRequest }
-  /** The user withdraws the request with this ID. */
+  /** The user withdraws one of the operator's requests (a vouch, motion, revival or request to leave) by its ID. */
   | { readonly type: "retract"; readonly id: string }
   | { readonly type: "answersVerified"; readonly delivery: Delivery; readonly valid: boolean }
   | { readonly type: "changeVerified"; readonly id: TxId; readonly valid: boolean }

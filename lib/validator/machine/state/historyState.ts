@@ -194,7 +194,7 @@ export interface Inspected {
   readonly type: "inspected";
   /** This node's stored copy of the last block in the peer's response; null if that copy is missing or damaged. */
   readonly stored: FinalBlock | null;
-  /** The parent ID in the header of the next stored block; null if that block is missing or damaged. */
+  /** The parent ID in the stored block that follows the checked blocks; null if that block is missing or damaged. */
   readonly nextParentId: BlockId | null;
   /**
    * The stored IDs of the requested finalized transactions. If those IDs are damaged on disk, this field holds their
@@ -218,9 +218,9 @@ export type HistoryInput =
   | { readonly type: "damaged"; readonly height: Height };
 
 /**
- * The number of blocks in the first backfill request. Backfill works from the newest block downwards, so it cannot use
- * a response that a size limit has cut short of the last requested block. It therefore requests few blocks until it
- * knows their size.
+ * The number of blocks in the first backfill request. If the requested blocks exceed a response's size limit, the peer
+ * leaves out the newest ones. Backfill cannot use such a response, because it works from the newest block downwards. It
+ * therefore requests few blocks until it knows their size.
  */
 const FIRST_BACKFILL_BLOCKS = 32;
 

@@ -39,11 +39,15 @@ export interface Joining extends Anchoring {
   pruneAtHeight: Height | null;
   /**
    * `prunedAtHeight` is the tip's height at the last scheduled pruning step. A feature may have kept that step from
-   * dropping some blocks. `mayPruneMore` is true if the feature has since released such blocks, so pruning runs again.
+   * dropping some blocks. `mayPruneMore` is true if the feature has since stopped needing some of those blocks, so that
+   * pruning should run again.
    */
   prunedAtHeight: Height;
   mayPruneMore: boolean;
-  /** True once storage has run short in this run. The node then keeps only the deduplication window. */
+  /**
+   * True once the node has begun to prune because storage was almost full. Until it restarts, the node then keeps only
+   * the deduplication window (see {@link hasWindow}).
+   */
   isShort: boolean;
 }
 
@@ -78,11 +82,14 @@ export interface Attempt {
    * peer sends start at that set.
    */
   readonly setFrom: Height;
-  /** The first height of the request that is in progress. */
+  /** The height from which the current `wantAnchor` request asks the peer for validator set changes. */
   from: Height;
   readonly timeoutMs: number;
   deadlineMs: number;
-  /** The validator set changes that the peer has sent, oldest first. They are verified unless `stage` is `verifying`. */
+  /**
+   * The validator set changes that the peer has sent, oldest first. While `stage` is `verifying`, the newest changes
+   * may still be unverified. In the other stages, all of them have been verified.
+   */
   readonly steps: SeatStep[];
   stage: Stage;
 }

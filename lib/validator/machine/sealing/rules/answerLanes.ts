@@ -64,7 +64,8 @@ export function hasRoomFor(node: NodeState, signer: PublicKey, id: TxId, { heigh
 }
 
 /**
- * Counts an answer towards its signer's limit. The answer must have a valid signature, and be in the mempool or final.
+ * Records an answer, so that it counts towards its signer's limit ({@link hasRoomFor}). The answer must have a valid
+ * signature, and be in the mempool or final.
  */
 export function noteAnswer(node: NodeState, signer: PublicKey, id: TxId, height: Height): void {
   const { answers } = recentBlock(node, height);
@@ -90,9 +91,9 @@ export function noteDroppedAnswers({ answering, pool }: NodeState): void {
 }
 
 /**
- * Returns the lowest height whose block pruning should keep for other validators, or infinity. A block with envelopes
- * is kept until all answers (decryption shares) of q validators to that block are final. Until then, a validator that
- * is behind may have to download the block in order to answer it.
+ * Returns the lowest height that pruning should keep for other validators, or infinity if there is none. A block with
+ * envelopes is kept until q validators have answered it completely, and those answers (decryption shares) are final.
+ * Until then, a validator that is behind may have to download the block in order to answer it.
  */
 export function firstUnresolved(node: NodeState): Height {
   const isFinal = (id: TxId): boolean => !node.pool.laneOf.has(id) && !node.answering.dropped.has(id);

@@ -14,19 +14,21 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 /** The limit on the pending envelopes of all namespaces together, as a multiple of `sealedMax`. */
 const BLOCKS_PENDING = 2;
 /**
- * A client may add an envelope only while the client's pending envelopes number less than this factor times the free
- * places under the total limit. The same rule applies to each namespace, with a factor of 1. The client's factor is
- * higher so that a client that serves several namespaces, such as an application's backend, can still submit while one
- * of them is flooded.
+ * Limits one client's share of the pending envelopes. A client may add an envelope only while it has fewer than
+ * `CLIENT_SHARE * room` envelopes pending, where `room` is how many more envelopes the total limit allows. The same
+ * rule applies to each namespace, with a factor of 1. The client's factor is higher so that a client that serves
+ * several namespaces, such as an application's backend, can still submit while one of those namespaces is flooded.
  */
 const CLIENT_SHARE = 3;
 
 /**
  * Returns a function that checks the transactions of one request against the quota. Call it for each transaction in
- * order. An envelope is accepted only while its namespace has fewer envelopes pending than there are free places.
+ * order. An envelope is accepted only while its namespace has fewer envelopes pending than there are free places under
+ * the total limit.
  *
- * Example: with `sealedMax` = 100, the gateway has 200 places. A single busy namespace stops at 100 envelopes, which
- * fill one block, and leaves 100 places for other namespaces. A client that floods many namespaces stops at 150.
+ * Example: with `sealedMax` = 100, the gateway has places for 200 pending envelopes. A single busy namespace stops at
+ * 100 envelopes, which fill one block, and leaves 100 places for other namespaces. A client that floods many namespaces
+ * stops at 150 envelopes, which is `CLIENT_SHARE` times the 50 places that are then free.
  */
 export function envelopeQuota(node: NodeState, request: RequestId, client: ClientId) {
   const { table, pool, admission } = node;
@@ -55,7 +57,7 @@ const tooMany = (held: string, total: number): Rejection =>
 
 /**
  * Returns the envelopes that are still pending. A pending envelope waits first in the admission queue, and then in the
- * local lane of the mempool.
+ * mempool's queue for this node's own submissions (the lane `own`).
  */
 function pendingEnvelopes({ admission: { envelopes, requests }, pool, table }: NodeState): PendingEnvelope[] {
   if (envelopes !== null)

@@ -45,9 +45,9 @@ export function candidateOf(node: NodeState, from: PeerId, id: TxId, tx: Transac
 }
 
 /**
- * Blames the sender of a forged answer, unless the sender is a validator. Banning a validator would cost the table that
- * validator's votes. A faulty validator can cause only bounded work anyway, because each peer has a limit on pending
- * store lookups.
+ * Bans the sender of a forged answer (the `blame` effect), unless the sender is a validator. Banning a validator would
+ * cost the table that validator's votes. A faulty validator can cause only bounded work anyway, because each peer has a
+ * limit on pending store lookups.
  */
 export function onForgedAnswer({ node, out }: Context, from: PeerId): void {
   if (node.peers.get(from)?.seat === null) out.push({ type: "blame", peer: from, rejection: FORGED });

@@ -23,10 +23,10 @@ import type { Build, NodeState } from "@/lib/validator/machine/state/state";
  */
 const LATE_HEIGHTS = 32;
 /**
- * A validator stops attesting new blocks while it has not signed its answers to a block that is more than this many
- * heights old. Every quorum includes f + 1 honest validators, so the chain waits until f + 1 honest validators have
- * signed their answers. An answer counts only if it becomes final within `ANSWER_HEIGHTS_MAX` heights of its block, so
- * half of those heights are then left to finalize the answers.
+ * If a block is more than this many heights old and a validator has not signed its answers to the block yet, that
+ * validator stops attesting new blocks. Every quorum includes f + 1 honest validators, so the chain waits until f + 1
+ * honest validators have signed their answers. An answer counts only if it becomes final within `ANSWER_HEIGHTS_MAX`
+ * heights of its block, so half of those heights are then left to finalize the answers.
  */
 const OVERDUE_HEIGHTS = ANSWER_HEIGHTS_MAX / 2;
 /** The longest time that a proposer waits for answers, as a fraction of `roundMs`. */
@@ -122,9 +122,9 @@ export function defersChange(node: NodeState, height: Height): boolean {
 }
 
 /**
- * Returns the transactions of `taken`, except for validator set changes that are not known to be invalid. A proposer
- * that postpones a change must leave it out entirely. As the block's first transaction the change would take effect,
- * and in any other position it would become final without effect.
+ * Returns `taken` without its validator set changes. A change that is known to be invalid stays in the result. A
+ * proposer that postpones a change must leave it out entirely. As the block's first transaction the change would take
+ * effect, and in any other position it would become final without effect.
  */
 export const withoutChanges = ({ table, blocks }: NodeState, taken: readonly Pooled[], height: Height): Pooled[] =>
   taken.filter(({ id, tx }) => blocks.changes.get(id) === "invalid" || pendingChange(table, height, tx) === null);
@@ -154,8 +154,8 @@ function mayAttest(node: NodeState, { header, txIds, body }: Assembled): boolean
   const { table, answering } = node;
   if (header.seatsAfter !== table.setHash) return hasAnswered(answering, txIds);
   if (header.height - Math.min(...answering.owed.keys()) > OVERDUE_HEIGHTS) return false;
-  // The rule against envelopes during a pending validator set change applies only in round 0. An honest proposer may
-  // not know about the change, and its blocks would otherwise be refused in every round.
+  // While a validator set change is pending, refuse a block with envelopes, but only if the block is from round 0. An
+  // honest proposer may not know about the change, so refusing such blocks in later rounds could make every round fail.
   return (
     roundInEra(header.round) > 0 ||
     !isChangePending(node, header.height) ||
