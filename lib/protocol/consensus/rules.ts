@@ -32,7 +32,7 @@
  *
  * A rule whose condition holds changes the state and emits effects. `settle` then tries all rules again, in the order
  * of `fireOne`, until none applies. A rule does not send this validator's commitment, proposal or vote itself. The rule
- * asks the runtime for a proof, a block or a write, and hostReplies.ts sends the message once the runtime responds.
+ * asks the runtime for a proof, a block or a write, and runtimeReplies.ts then sends the message.
  */
 
 import { assert } from "@/lib/base/assert";

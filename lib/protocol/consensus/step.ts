@@ -23,7 +23,6 @@
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { onBlockChecked, onReplied } from "./blocks";
 import type { Effect } from "./effect";
-import { onBuilt, onProved, onStored } from "./hostReplies";
 import type { Input, Instant } from "./input";
 import { onMessage } from "./receive";
 import { onForked } from "./recovery/fork";
@@ -33,6 +32,7 @@ import { onRevival } from "./recovery/revival";
 import { broadcastStatus, sendStatus } from "./recovery/status";
 import { checkOwnVotes, enterHeight, postponeIdle } from "./rounds";
 import { settle } from "./rules";
+import { onBuilt, onProved, onStored } from "./runtimeReplies";
 import { changeSeats } from "./seating";
 import { hasLostCollector, voteToAll } from "./speed/collect";
 import type { State } from "./state";

@@ -42,7 +42,7 @@ export function createWatch(table: ChainConfig, { seat, slots, certificates }: D
 interface Books {
   readonly table: ChainConfig;
   readonly seat: Seat | null;
-  /** For each slot, the one value that the core has asked the host to store. */
+  /** For each slot, the one value that the core has asked the runtime to store. */
   readonly asked: Map<string, string>;
   readonly stored: Set<string>;
   /** The certificates that are stored, or that the core has asked to store with a vote. */

@@ -1,5 +1,5 @@
 /**
- * Test support: messages as they reach the core. Their signatures are placeholders, because only the host checks
+ * Test support: messages as they reach the core. Their signatures are placeholders, because only the runtime checks
  * signatures. Every field that the core reads is real.
  */
 import type { PeerId } from "@/lib/base/peer";
@@ -169,7 +169,7 @@ type Anything =
   | ProposalBundle<CheckedCommitment>
   | Status;
 
-/** The message that carries this value, as the host passes it in after checking it. */
+/** The message that carries this value, as the runtime passes it in after checking it. */
 export function carrying(what: Anything): Verified<ConsensusMessage<CheckedCommitment>> {
   const verified = (message: ConsensusMessage<CheckedCommitment>) => message as ReturnType<typeof carrying>;
   if ("proposal" in what) return verified({ type: "proposal", bundle: what });

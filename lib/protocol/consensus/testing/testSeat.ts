@@ -1,5 +1,5 @@
 /**
- * Test support: one validator's core, with the test as its host. The test passes in inputs one at a time, and decides
+ * Test support: one validator's core, with the test as its runtime. The test passes in inputs one at a time, and decides
  * when writes and block checks complete and when timers fire. The invariants are checked after every input.
  */
 import { present } from "@/lib/base/assert";
@@ -41,7 +41,7 @@ export interface TestSeat {
   storeInstead(message: SlotMessage): readonly Effect[];
   /** The pending writes of votes and proposals. */
   readonly asked: readonly Persist[];
-  /** Delivers the host's verdict on a block. Without `error`, the block is valid. */
+  /** Delivers the runtime's verdict on a block. Without `error`, the block is valid. */
   check(block: BuiltBlock, error?: Rejection | null): readonly Effect[];
 }
 
@@ -177,7 +177,7 @@ export const broadcasts = (effects: readonly Effect[]): ConsensusMessage[] =>
 export const sentTo = (effects: readonly Effect[], seat: Seat): ConsensusMessage[] =>
   effects.flatMap((effect) => (effect.type === "send" && effect.to === peerOf(seat) ? [effect.message] : []));
 
-/** The types of the votes and proposals that these effects ask the host to store. */
+/** The types of the votes and proposals that these effects ask the runtime to store. */
 export const votesAsked = (effects: readonly Effect[]): string[] =>
   effects.flatMap((effect) => (effect.type === "persist" ? [effect.vote.type] : []));
 
