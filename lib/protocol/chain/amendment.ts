@@ -38,12 +38,12 @@ const NUMBERS = [
 ] as const;
 const OF_RULES = ["evm.workPerSecond", "evm.idleSeconds", "evm.keyless"] as const;
 /**
- * The parameters that an amendment can set, in the order in which they are applied. `evm.rules` comes before
- * `OF_RULES`, because those parameters can be set only once `evm.rules` exists.
+ * The parameters that an amendment can set, in the order in which they are applied. `evm.rules` comes before its own
+ * fields (`OF_RULES`), because they can be set only once `evm.rules` exists.
  */
 export const AMENDABLE = [...NUMBERS, ...KEY_LISTS, "evm.gasLimit", "evm.faucet", "evm.rules", ...OF_RULES] as const;
 export type Amendable = (typeof AMENDABLE)[number];
-/** The amendable names whose value is 0 (off) or 1 (on). */
+/** The amendable parameters that are on/off switches: an amendment sets them to 0 (off) or 1 (on). */
 export const SWITCHES: readonly Amendable[] = [...KEY_LISTS, "evm.faucet", "evm.keyless"];
 
 export const AMENDED_KEYS_MAX = 32;

@@ -52,7 +52,10 @@ export type Fork = readonly [FinalityCertificate, FinalityCertificate];
 
 export type Certificate = AttestationCertificate | FinalityCertificate | NullificationCertificate;
 
-/** A map key for a certificate. Certificates with equal keys are interchangeable, even if their signers differ. */
+/**
+ * Returns a key for storing a certificate in a `Map`. Certificates of the same type, height and round get the same key,
+ * because they are interchangeable even if their signers differ.
+ */
 export const certificateKey = (certificate: Pick<Certificate, "type" | "height" | "round">): string =>
   `${certificate.type}/${certificate.height}/${certificate.round}`;
 

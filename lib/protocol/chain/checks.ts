@@ -29,7 +29,9 @@ export interface VrfCheck {
 export interface Checks {
   readonly signatures: readonly SignatureCheck[];
   readonly vrf: VrfCheck | null;
-  /** The message's commitment, if it was verified earlier. `vrf` is then null. */
+  /**
+   * The message's commitment, if this node has verified it earlier. `vrf` is then null: no VRF proof is left to check.
+   */
   readonly known: CheckedCommitment | null;
 }
 
@@ -102,11 +104,12 @@ export function checksOf(
 }
 
 /**
- * P33: returns a context that assumes the current validator set for heights whose set is unknown.
+ * P33: returns a context for checking a message of `height`. If this node does not know that height's validator set,
+ * the context guesses that it is the current set.
  *
- * If a signature verifies under this guess, it shows only that a current validator has signed at a later height. The
- * node then starts to sync. If the signature is this validator's own, it proves that the validator has lost its stored
- * votes (P17). The consensus core neither counts nor forwards such a message.
+ * If a signature verifies under this guess, it shows only that a current validator has signed at a later height, so the
+ * node starts to sync. The consensus core neither counts nor forwards the message. If the signature is this validator's
+ * own, it proves that the validator has lost its stored votes (P17).
  *
  * If the signature does not verify, the sender is not blamed, because the guess may be wrong.
  */
@@ -129,9 +132,9 @@ export function mintVerified(
     checks.known ?? Object.assign({}, commitment, { beta: beta as Bytes });
   if (message.type === "commitment") return { ...message, commitment: withBeta(message.commitment) } as VerifiedMessage;
   if (message.type !== "proposal") return message as VerifiedMessage;
-  // A proposal has no VRF output (β) only if it is for a later height and signed by this validator's own seat (P17). In
-  // that case `bundleChecks` lists only the proposal's signature. The rest of the bundle is unverified, so it is
-  // dropped.
+  // The VRF output (β) is missing in only one case: the proposal is for a later height, and signed by this validator's
+  // own seat (P17). `bundleChecks` then lists only the proposal's signature. The rest of the bundle is therefore
+  // unverified, and is dropped here.
   if (beta === null && checks.known === null)
     return { type: "ownProposal", proposal: message.bundle.proposal } as VerifiedMessage;
   return {
@@ -167,9 +170,9 @@ function bundleChecks(bundle: ProposalBundle, context: CheckContext): Result<Che
     return err(reject("malformed", "got a header that is not the proposed block's"));
   if (commitment.height !== height || commitment.round !== round)
     return err(reject("malformed", "got the commitment of another round"));
-  // A proposal for a later height gets here only if it claims to be from this validator's own seat. If its signature is
-  // valid, this validator has been at that height before and has lost its stored votes (P17). Nothing else matters
-  // about such a proposal, so only the signature is checked.
+  // A proposal for a later height reaches this function only if it claims to be from this validator's own seat. A valid
+  // signature proves that this validator once reached that height, and has since lost its stored votes (P17). The node
+  // needs nothing else from such a proposal, so it checks only the signature.
   if (height > context.height) return signatures([proposal], withGuess(context, height));
   const ids = validateIds(header, bundle.txIds);
   if (ids !== undefined) return err(ids);
@@ -210,8 +213,9 @@ function certificateChecks(certificates: readonly Certificate[], context: CheckC
 }
 
 /**
- * True if the votes are equal byte for byte, so that `vote` needs no signature check. Comparing only the voted values
- * would not be enough: this node forwards the certificate, so every signature in the certificate must be valid.
+ * True if `vote`, from a received certificate, is byte for byte the already counted vote `known`. Its signature then
+ * needs no check. The signatures must be equal too, not only the voted values, because this node forwards the
+ * certificate, and so every signature in it must be valid.
  */
 const isSameVote = (known: Vote | null, vote: Vote): boolean =>
   known !== null &&

@@ -180,7 +180,7 @@ export function struct<T extends object>(fields: { readonly [K in keyof T]: Part
   };
 }
 
-/** A constant field that takes no bytes: the `type` of a member of a union. */
+/** The schema of a constant string, such as the `type` field of a union's member. It adds nothing to the encoding. */
 export const literal = <const T extends string>(value: T): Part<T> => ({
   write(_writer, given) {
     if (given !== value) throw new RangeError(`got ${given}, want ${value}`);

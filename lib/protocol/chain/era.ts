@@ -25,10 +25,10 @@ const CLOCK_START_MS = 1_735_689_600_000;
 const HOUR_MS = 3_600_000;
 
 /**
- * Converts a time to an era: the number of hours since the start of 2025. A revival (restart of a stuck table) that
- * begins a new era chooses at least the era of the current time. The revival thus does not reuse the era of an earlier
- * revival, even if no validator remembers the earlier revival. The result is capped, so that even a wrong clock leaves
- * half of all eras for later revivals.
+ * Converts a time to an era number: the hours since the start of 2025. When a revival (restart of a stuck table) begins
+ * a new era, it chooses at least the era number of the current time. It thus avoids the eras of earlier revivals, even
+ * if no validator remembers them. The result is capped at half of `ERAS_MAX`, so that a clock that is far ahead cannot
+ * use up the eras that later revivals need.
  */
 export const eraAt = (wallMs: number): number =>
   Math.min(Math.floor((wallMs - CLOCK_START_MS) / HOUR_MS), ERAS_MAX / 2);

@@ -11,7 +11,7 @@ import { ALLOC_PIECE_BYTES, ALLOC_PIECES_MAX } from "./evmParams";
 
 /** One account of the Ethereum chain's initial state. All strings are lower-case hexadecimal digits without `0x`. */
 export interface AllocAccount {
-  /** 20 bytes. */
+  /** The account's address: 20 bytes, so 40 digits. */
   readonly address: string;
   /** The balance in wei, as a 32-byte number. */
   readonly balance: string;
@@ -69,7 +69,10 @@ const accountPart = struct<AllocAccount>({
 });
 const allocCodec = codec("accounts", refine(listUpTo(BYTES_MAX, accountPart), validateAlloc));
 
-/** The payloads that carry the accounts, or what is wrong with the accounts. */
+/**
+ * Encodes the accounts and splits the encoding into transaction payloads ("pieces"). Returns an error if the accounts
+ * are invalid or too large.
+ */
 export function piecesOf(alloc: Alloc): Result<readonly Bytes[], string> {
   const error = validateAlloc(alloc);
   if (error !== undefined) return err(error);

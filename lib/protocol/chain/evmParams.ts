@@ -26,7 +26,10 @@ export interface EvmParams {
   readonly rules?: EvmRules | undefined;
   /** If present, this chain continues from the state of another table's Ethereum chain (E21). */
   readonly carriedFrom?: CarriedFrom | undefined;
-  /** If present, the chain settles on a Layer 1 through a committee bridge for test networks. */
+  /**
+   * If present, the chain settles on a Layer 1 through a bridge that trusts a committee's signatures. The bridge is
+   * meant for test networks.
+   */
   readonly l1?: L1Params | undefined;
 }
 
@@ -53,7 +56,10 @@ export interface CarriedFrom {
   readonly networkId: string;
   readonly height: number;
   readonly logRoot: string;
-  /** The Ethereum block number. With the three hashes below, it identifies the new table's initial Ethereum state. */
+  /**
+   * The number of the old chain's Ethereum block at which the state was taken. Together with the three hashes below, it
+   * identifies the new table's initial Ethereum state.
+   */
   readonly blockNumber: number;
   readonly blockHash: string;
   readonly stateRoot: string;
@@ -63,7 +69,10 @@ export interface CarriedFrom {
 export interface EvmRules {
   /** The chain ID. If it is 0, the chain ID is derived from the network ID (E1). */
   readonly chainId: number;
-  /** The execution budget per second, in units of work, which measure CPU time (E11). */
+  /**
+   * The execution budget per second, in "work". One unit is about the CPU time of one gas of the slowest ordinary code
+   * (E11).
+   */
   readonly workPerSecond: number;
   /**
    * The chain produces an empty block after this many seconds without a block (E12). 0 turns this off. Even with 0, the
@@ -84,7 +93,7 @@ export interface EvmRules {
 export const ALLOC_PIECES_MAX = 64;
 export const ALLOC_PIECE_BYTES = 128 * 1024;
 
-/** The rules of a new table. At the default `workPerSecond`, execution takes less than half of one CPU. */
+/** The default `evm.rules` of a new table. At this `workPerSecond`, execution takes less than half of one CPU. */
 export const defaultRules = (): EvmRules => ({
   chainId: 0,
   workPerSecond: 25_000_000,
@@ -104,9 +113,9 @@ export const EVM_RULES_RANGES = {
 } as const;
 
 export interface FundedAccount {
-  /** `0x` and 40 lower-case hexadecimal digits. */
+  /** The account's address: `0x` and 40 lower-case hexadecimal digits. */
   readonly address: `0x${string}`;
-  /** In wei, as a decimal number. */
+  /** The initial balance in wei, as a decimal number. */
   readonly balance: string;
 }
 
@@ -148,7 +157,7 @@ export const isEvmAddress = (value: unknown): value is FundedAccount["address"] 
 const isBalance = (text: string): boolean =>
   /^[1-9]\d{0,38}$/.test(text) && BigInt(text) < 2n ** BigInt(8 * BALANCE_BYTES);
 
-/** What is wrong with this parameter, or undefined. */
+/** Checks the `evm` parameter. Returns what is wrong with it, or undefined if it is valid. */
 export function validateEvm(evm: EvmParams, maxTxBytes: number): string | undefined {
   const { namespace, gasLimit, accounts, rules, carriedFrom, l1 } = evm;
   if (!Number.isInteger(namespace) || namespace < 0 || namespace > NAMESPACE_MAX)
@@ -190,8 +199,8 @@ function validateL1(evm: EvmParams, l1: L1Params, maxTxBytes: number): string | 
 }
 
 /**
- * Checks the parameters of a chain that continues another table's chain. Its chain ID may exceed the usual 31 bits,
- * because a chain that began under version 1 of the rules has a 32-bit ID.
+ * Checks the parameters of an Ethereum chain that continues another table's chain. The chain ID may have 32 bits
+ * instead of the usual 31, because the old chain may have begun without `evm.rules`, and such chains have 32-bit IDs.
  */
 function validateCarried({ accounts, rules }: EvmParams, { height, blockNumber }: CarriedFrom): string | undefined {
   if (rules === undefined || rules.alloc !== undefined || accounts.length > 0)

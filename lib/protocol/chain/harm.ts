@@ -7,8 +7,9 @@ import type { Params } from "./params";
 
 /**
  * The highest harmless `maxDriftMs` on a table with an Ethereum chain. A proposer can set its block's timestamp up to
- * `maxDriftMs` into the future. The table's timestamps then barely advance until real time has caught up. Meanwhile the
- * Ethereum chain's own clock keeps running, but only until it is 60 seconds ahead of the table's timestamps (E12).
+ * `maxDriftMs` into the future. The table's timestamps then barely advance until real time has caught up. The Ethereum
+ * chain's own clock keeps running meanwhile, but it may lead the table's timestamps by at most 60 seconds (E12). A
+ * larger drift could therefore stop that clock.
  */
 export const EVM_DRIFT_MS_MAX = 60_000;
 /**
@@ -17,9 +18,9 @@ export const EVM_DRIFT_MS_MAX = 60_000;
  */
 export const BLOCK_TXS_LOW = 100;
 /**
- * The deadline for executing a deposit must be at least this many rounds long. The portal (the bridge contract on Layer
- * 1) sets that deadline. Validators report a deposit, execute it and vote on the result in separate blocks, and each
- * block may need several rounds.
+ * The shortest harmless deadline for executing a deposit from Layer 1, in rounds of `roundMs`. The portal (the bridge
+ * contract on Layer 1) freezes if the deadline is missed. Validators report a deposit, execute it and vote on the
+ * result in separate blocks, and each block may need several rounds.
  */
 const DEADLINE_ROUNDS_MIN = 10;
 /**
@@ -31,9 +32,9 @@ const DEPOSIT_WORK_MIN = 17_000_000;
 /**
  * Checks that `maxDriftMs` is harmless. Both amendments and new tables must pass this check.
  *
- * A new table need not pass the other check for harm, `validatePortal`, because its founders may choose a short deposit
- * deadline on purpose. A missed deadline freezes the bridge contract, so the founders can test how users recover their
- * funds on Layer 1.
+ * The other check for harm, `validatePortal`, is not required of a new table. Its founders may want to test how users
+ * recover their funds on Layer 1. For that test they need a short deposit deadline, because a missed deadline is what
+ * freezes the bridge contract.
  */
 export const validateDrift = ({ evm, maxDriftMs }: Params): string | undefined =>
   evm !== undefined && maxDriftMs > EVM_DRIFT_MS_MAX
@@ -41,8 +42,8 @@ export const validateDrift = ({ evm, maxDriftMs }: Params): string | undefined =
     : undefined;
 
 /**
- * Describes the first harmful value in the parameters of a genesis or a running table, or returns undefined. Validators
- * would refuse an amendment that sets such a value.
+ * Checks the parameters of a genesis or a running table against the limits in this file. Returns a description of the
+ * first harmful value, or undefined if there is none. Validators would refuse an amendment that sets such a value.
  */
 export const harmIn = (params: Params): string | undefined => validateDrift(params) ?? validatePortal(params);
 

@@ -77,7 +77,7 @@ const extensionPart = struct<Extension>({
   seatsAfter: setHashPart,
 });
 
-/** A header of version 2 or 3 starts with one byte that holds its version number. */
+/** The version numbers 2 and 3. An encoded header of these versions starts with that number, as one byte. */
 const SECOND = 2;
 const THIRD = 3;
 

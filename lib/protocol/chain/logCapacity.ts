@@ -12,16 +12,17 @@ interface Table {
 }
 
 /**
- * The end of the log has two special areas, the reserve and the margin. Each takes this fraction of `maxLogSize`, up to
- * its maximum below.
+ * The fraction of `maxLogSize` that is set aside for each of two areas at the end of the log: the reserve (see
+ * {@link RESERVE_MAX}) and the margin (see {@link MARGIN_MAX}).
  */
 const FRACTION = 1 / 32;
 /** The maximum size of the reserve: the last log entries, which only changes of the validator set may use. */
 const RESERVE_MAX = 256;
 /**
- * The maximum size of the margin: the log entries just before the reserve. A node that is offline does not see the log
- * fill up, and keeps accepting transactions from its clients. The margin leaves room in the log for those transactions.
- * The value is the most transactions that a mempool holds from its own clients.
+ * The maximum size of the margin: the log entries just before the reserve, which nodes do not count as free when they
+ * accept transactions. A node that is offline does not see the log fill up, and keeps accepting transactions from its
+ * clients. The margin leaves room in the log for those transactions. 32,768 is the most transactions that a mempool
+ * holds from its own clients.
  */
 const MARGIN_MAX = 32_768;
 const WARNING_FRACTION = 0.8;

@@ -7,14 +7,14 @@ import { type Height, type TxId, txIdPart } from "./ids";
 import { type Rejection, reject } from "./rejection";
 
 export interface LogPart {
-  /** The blocks that `ids` belong to, in order of height. Empty blocks are not listed. */
+  /** The height and transaction count of each block that `ids` come from, by height. Empty blocks are not listed. */
   readonly filled: readonly Filled[];
   readonly ids: readonly TxId[];
 }
 
 export interface Filled {
   readonly height: Height;
-  /** How many of the block's transactions are in this part; at least one. */
+  /** How many of the `LogPart`'s ids belong to this block; at least one. */
   readonly count: number;
 }
 
@@ -40,9 +40,9 @@ export function validateLogPart({ filled, ids }: LogPart, from: Height, until: H
 }
 
 /**
- * Clamps the heights so that they ascend and lie in [from, until). A node calls this before it sends heights to a peer.
- * For blocks that the node has not downloaded yet, it knows only the heights that another peer reported, and these may
- * be malformed. The receiver would blame this node for them.
+ * Clamps the heights so that they ascend and lie in [from, until). A node calls this before it sends heights to a peer,
+ * because the peer would blame the node for malformed heights. The node's list can be malformed if it covers blocks
+ * that are not downloaded yet: their heights are as another peer reported them, and unverified.
  */
 export function inOrder(filled: readonly Filled[], from: Height, until: Height): Filled[] {
   const ordered: { height: Height; count: number }[] = [];
@@ -71,7 +71,7 @@ export function cutFilled(filled: readonly Filled[], begin: number, end: number)
   return inside;
 }
 
-/** The height of the block that contains the id at index `place` of the part. */
+/** The height of the block that contains a `LogPart`'s id at index `place`, given that part's `filled` list. */
 export function heightAt(filled: readonly Filled[], place: number): Height {
   let end = 0;
   for (const { height, count } of filled) {

@@ -31,7 +31,7 @@ const TAG = ascii("rt/move/v1");
 const TRAILER = new RegExp(`^\n${MOVE_FORMAT} ([0-9a-f]{64}) ([0-9a-f]{32}) ([0-9a-f]{128})$`);
 const TRAILER_BYTES = 245;
 
-/** What the author signs. */
+/** The bytes that a move's author signs. */
 export function moveBytes(networkId: NetworkId, { namespace, nonce, json }: UnsignedMove): Bytes {
   const namespaceBytes = new Uint8Array(4);
   new DataView(namespaceBytes.buffer).setUint32(0, namespace);

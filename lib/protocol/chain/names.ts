@@ -28,7 +28,8 @@ const BLANK = /^[\p{Z}\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}\u2800]*$/u;
  * visible. {@link validateName} checks the result.
  */
 export function tidyName(typed: string): string {
-  // NFC comes last, because a removed character may have stood between a letter and its accent.
+  // Unicode normalization (NFC) comes last. An invisible character between a letter and its accent would keep NFC from
+  // combining the two, so such characters are removed first.
   const name = typed
     .replace(UNSEEN, "")
     .replace(/[\s\u0085]+/g, " ")

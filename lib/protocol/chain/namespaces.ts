@@ -25,7 +25,7 @@ export interface NamespaceEntry {
   readonly root: Bytes;
 }
 
-/** The entry of a namespace with these ids. */
+/** Builds a namespace's entry (its leaf in the block's tree) from the ids of the namespace's transactions. */
 export const namespaceEntry = (namespace: number, ids: readonly TxId[]): NamespaceEntry => ({
   namespace,
   count: ids.length,

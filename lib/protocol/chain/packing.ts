@@ -29,7 +29,7 @@ export interface Part<T> {
 
 /** The initial size of the write buffer. Most messages fit, and a larger message makes the buffer grow. */
 const SCRATCH_BYTES = 16 * 1024;
-/** A write buffer that has grown is reused only up to this size. */
+/** The largest write buffer that `packed` keeps for its next call. A buffer that has grown larger is discarded. */
 const KEPT_BYTES_MAX = 1024 * 1024;
 /** The shared write buffer. It is null while in use, so that a nested call of `packed` allocates its own buffer. */
 let scratch: Uint8Array | null = new Uint8Array(SCRATCH_BYTES);
@@ -51,7 +51,10 @@ export function packed<T, R>(part: Pick<Part<T>, "write">, value: T, use: (bytes
   }
 }
 
-/** @throws RangeError unless the bytes encode exactly one value of this part, with no trailing bytes */
+/**
+ * Decodes one value from the bytes.
+ * @throws RangeError unless the bytes encode exactly one value of this part, with no trailing bytes
+ */
 export function unpack<T>(part: Part<T>, bytes: Uint8Array): T {
   const reader: Reader = { bytes, at: 0 };
   const value = part.read(reader);
@@ -87,7 +90,7 @@ export function writeU8(writer: Writer, value: number): void {
   writer.bytes[at] = value;
 }
 
-/** Big-endian, as everywhere in the protocol. */
+/** Writes an unsigned 32-bit integer in big-endian order, the byte order of the whole protocol. */
 export function writeU32(writer: Writer, value: number): void {
   if (value >>> 0 !== value) throw new RangeError(`got ${value}, want an integer of 32 bits`);
   const at = claim(writer, 4);

@@ -137,8 +137,8 @@ export const AWAY_MS = 600_000;
 export const CHANGE_BYTES_MIN = 4_096;
 
 /**
- * The default of `dedupWindow`. It can never change, because an encoded genesis omits a parameter that has its default
- * value (paramsCodec.ts).
+ * The default of `dedupWindow`. An encoded genesis omits a parameter that has its default value (paramsCodec.ts). This
+ * number must therefore never change, or an existing genesis would decode to another window.
  */
 export const DEDUP_WINDOW = 2 ** 22;
 /**
@@ -175,8 +175,9 @@ export const unboundedParams = ({ submitters, readers, evm, sealedMax, ...params
 });
 
 /**
- * Adds the default `sealedMax` to the parameters of a new table of genesis version 3 with 4 to 16 seats. An explicit
- * value is left unchanged, even 0. Call this function before {@link unboundedParams}, which removes a 0.
+ * Turns on sealed transactions by default: sets `sealedMax` for a new table of genesis version 3 with 4 to 16 seats. An
+ * explicit `sealedMax` is left unchanged, even 0 (off). Call this function before {@link unboundedParams}. That
+ * function removes a `sealedMax` of 0, which would then look unset here.
  */
 export function withSealing(params: Params, seats: number): Params {
   if (params.sealedMax !== undefined || seats > SEALED_SEATS_DEFAULT_MAX) return params;
@@ -240,7 +241,7 @@ function validateSealing({ sealedMax = 0, maxTxBytes }: Params, seats: number): 
     : undefined;
 }
 
-/** Checks the parameters of genesis version 3. */
+/** Checks the parameters that are specific to genesis version 3, and that versions 1 and 2 use none of them. */
 function validateUnbounded(params: Params): string | undefined {
   const { submitters, readers, maxLogSize, awayMs } = params;
   if (!isGenesisVersion3(params)) {

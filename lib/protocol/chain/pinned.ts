@@ -1,8 +1,8 @@
 /**
- * P36: a pinned genesis is fixed in advance by a genesis file. The founders may need several attempts until all of them
- * have signed it, and each attempt has a number. A founder must be able to tell a new attempt from a replayed one. The
- * network ID does not help, because it is the same in every attempt. The attempt number therefore encodes the time of
- * the attempt, in seconds after the genesis time.
+ * P36: a pinned genesis is one that a genesis file fixes in advance. The founders (the validators in that file) may
+ * need several attempts to collect all their signatures, and each attempt has a number. A founder must be able to tell
+ * a new attempt from the replay of an old one. The network ID cannot show the difference, because it is the same in
+ * every attempt. The attempt number therefore encodes the time of the attempt, in seconds after the genesis time.
  */
 import type { Genesis } from "./genesis";
 
@@ -13,9 +13,9 @@ export interface PinnedGenesis {
 }
 
 /**
- * An attempt number is the time of an attempt to sign the genesis, in seconds since the genesis time. If `api` is set,
- * this offset is added to the number (P25). The seconds stay below the offset for 34 years, so the number also shows
- * whether `api` is set.
+ * The offset that is added to an attempt number if `api` is set (P25). Without the offset, the number is the time of
+ * the attempt to sign the genesis, in seconds since the genesis time. That time stays below 2³⁰ for 34 years, so an
+ * attempt number of 2³⁰ or more means that `api` is set.
  */
 const ATTEMPTS = 2 ** 30;
 

@@ -28,8 +28,8 @@ export interface BlockDetail {
 /** A final block as a validator has stored it. */
 export interface StoredBlock extends Omit<BlockDetail, "parent" | "rangeBefore"> {
   /**
-   * True if this node has verified the block's certificate. Sync can store a block without verifying its certificate,
-   * which may then be invalid.
+   * True if this node has verified the block's certificate. If false, the certificate may be invalid, because a syncing
+   * node can store a block without verifying that block's own certificate.
    */
   readonly certified: boolean;
 }
@@ -79,8 +79,9 @@ export interface Receipt extends Pick<InclusionBundle, "sealed" | "tx" | "txId" 
 export interface KeptStart {
   readonly block: StoredBlock;
   /**
-   * The log's Merkle tree is stored in chunks called tiles (merkle/tiles.ts). These are the tiles that were only partly
-   * filled before `block`, and to which later transactions are appended. They may already contain later entries.
+   * The tiles (stored chunks of the log's Merkle tree, see merkle/tiles.ts) that were only partly filled before
+   * `block`. The node needs them to append further transactions. They may already contain entries from `block` or later
+   * blocks.
    */
   readonly tiles: readonly { readonly tier: number; readonly column: number; readonly bytes: Bytes }[];
   /** All changes of the validator set at heights below `block`. They have been verified. */

@@ -69,7 +69,9 @@ export interface Approval {
 /** The payload of a change's transaction: the change, and the signatures that it needs to take effect. */
 export interface ApprovedChange {
   readonly change: TableChange;
-  /** The newcomer's signature, or {@link NO_CONSENT}. */
+  /**
+   * The newcomer's signature, by which it agrees to take the seat. {@link NO_CONSENT} if the change has no newcomer.
+   */
   readonly consent: Bytes;
   /** The approvals of exactly a quorum, in ascending order of their seats. */
   readonly approvals: readonly Approval[];
@@ -114,23 +116,24 @@ const approvedChangeCodec = codec(
 export const changeIdOf = (networkId: NetworkId, change: TableChange): ChangeId =>
   idOf<ChangeId>("rt/change/v1", fromHex(networkId), pack(tableChangePart, change));
 
-/** What the newcomer signs. */
+/** The bytes that a newcomer signs to agree to the change that gives it a seat. */
 export const consentBytes = (id: ChangeId): Bytes => concatBytes(ascii("rt/consent/v1"), fromHex(id));
 
-/** What an approving validator signs. */
+/** The bytes that a validator signs to approve a change. */
 export const approvalBytes = (id: ChangeId, { seat, vouched }: Omit<Approval, "signature">): Bytes =>
   concatBytes(ascii("rt/approve/v1"), fromHex(id), Uint8Array.of(seat, vouched ? 1 : 0));
 
 /**
- * P31: which seats a newcomer may take when an operator vouches for it. With `handover`, the newcomer may take a seat
- * whose validator hands that seat over to it. With `any`, the newcomer may also take the seat of an absent validator.
- * With a number, the newcomer may take only that seat.
+ * P31: which seats an operator allows a newcomer to take, when the operator vouches for that newcomer.
+ * - `"handover"`: a seat whose validator hands it over to the newcomer.
+ * - `"any"`: such a seat, or the seat of an absent validator.
+ * - A number: only that seat.
  */
 export type VouchScope = Seat | "handover" | "any";
 
 /**
- * How many approvals of a change must have `vouched` set, which means that an operator trusts the newcomer. The
- * threshold is 2q − n, where q is the quorum of the n validators. That is the smallest number of faulty validators that
+ * How many of a change's approvals must have `vouched` set, which means that the approver's operator trusts the
+ * newcomer. The result, 2q − n for n validators with quorum q, equals the smallest number of faulty validators that
  * could fork the chain (P2).
  */
 export const vouchersNeeded = ({ n, q }: Pick<ChainConfig, "n" | "q">): number => 2 * q - n;
@@ -261,8 +264,9 @@ export const consentCheck = ({ signingKey }: Validator, id: ChangeId, signature:
 
 /**
  * Builds the transaction that carries an approved change.
- * @param salt gives the transaction another ID. A change can become final without taking effect, for example if it is
- * not first in its block. With the same ID, a second submission would be refused as a duplicate.
+ * @param salt gives the transaction a new ID, so that the same change can be submitted again without being refused as a
+ * duplicate. That is needed if the change became final without taking effect, for example because it was not its
+ * block's first transaction.
  */
 export const changeTransaction = (approved: ApprovedChange, salt: Bytes = new Uint8Array(0)): Transaction => ({
   version: TRANSACTION_VERSION,

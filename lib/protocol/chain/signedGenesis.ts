@@ -16,7 +16,9 @@ import { SEATS_MAX } from "./validatorSet";
 export interface SignedGenesis {
   readonly genesis: Genesis;
   readonly attempt: number;
-  /** acknowledgements[seat] is that seat's signature over (networkId, attempt). */
+  /**
+   * Each validator's signature over (networkId, attempt), in seat order. `attempt` numbers the tries to collect them.
+   */
   readonly acknowledgements: readonly Bytes[];
 }
 

@@ -18,7 +18,7 @@ import { unboundedParamsPart } from "./paramsCodec";
  */
 const DIGITS = { seed: 24, mark: 16, params: 24 };
 
-/** The first digits of a seed. They stay unchanged when {@link stamped} puts a hash of the parameters into the seed. */
+/** Returns the start of a seed, which is the part that {@link stamped} does not overwrite. */
 export const stemOf = (seed: Seed): string => seed.slice(0, DIGITS.seed);
 
 const marked = (seed: Seed): string =>

@@ -22,7 +22,10 @@ import {
 import { pack } from "./packing";
 import { SEATS_MAX } from "./validatorSet";
 
-/** A change that takes effect when a quorum of operators has asked for it. */
+/**
+ * A motion: a request to amend the parameters or to remove a validator. It takes effect when the operators of a quorum
+ * of validators have made the same request.
+ */
 export type Motion =
   | { readonly type: "amend"; readonly amendment: Amendment }
   | { readonly type: "remove"; readonly key: PublicKey };
@@ -45,8 +48,8 @@ export interface Standing {
 export interface RevivalStanding {
   readonly report: RevivalReport;
   /**
-   * The ID of the revival plan (all participants' reports together) that the sender has "promised", which means stored
-   * durably. Null if the sender has promised no plan.
+   * The ID of the revival plan that the sender has stored durably ("promised"), or null if there is none. A plan
+   * consists of the reports of all validators that take part in the revival.
    */
   readonly promised: string | null;
 }
@@ -58,8 +61,8 @@ export interface RevivalReport {
   /** The validators that do not take part in the revival, in ascending order. */
   readonly without: readonly PublicKey[];
   /**
-   * The sender's highest round at the height after `tipId`. Two kinds of round count: a round that the sender has
-   * entered, and a round in which the sender has promised to resume voting under an earlier revival plan.
+   * The highest round, at the height after `tipId`, that the sender has either entered or promised to resume voting in.
+   * Such a promise comes from an earlier revival plan.
    */
   readonly round: Round;
   /** The sender's newest finality vote at the height after `tipId`. */
@@ -68,18 +71,21 @@ export interface RevivalReport {
 }
 
 /**
- * A revival (restart of a stuck table) that a validator has committed to. The consensus core and the store use this
- * form.
+ * A revival (restart of a stuck table) whose plan a validator has stored durably ("promised"), reduced to the fields
+ * that the consensus core and the store need.
  */
 export interface Revival {
   readonly height: Height;
   /** The round in which voting resumes. This validator votes in no earlier round. */
   readonly round: Round;
-  /** The highest round in which any participant has cast a finality vote at `height`, or null if none has. */
+  /**
+   * The highest round of `height` in which a validator that takes part in the revival has cast a finality vote. Null if
+   * none of them has cast one.
+   */
   readonly finalRound: Round | null;
   /**
-   * True once every participant has promised the same revival plan, and this validator has resumed voting ("opened" the
-   * plan). Until then, this validator does not vote.
+   * True once this validator has resumed voting, which it does only after all validators in the revival have stored
+   * ("promised") the same plan. While this field is false, the validator does not vote.
    */
   readonly isOpen: boolean;
   /** True if this validator had lost its stored votes before the revival. */
@@ -95,7 +101,10 @@ export const motionPart = union<Motion>({
   remove: [2, struct<Motion & { type: "remove" }>({ type: literal("remove"), key: publicKeyPart })],
 });
 
-/** The ID of a motion. Operators type it, and compare IDs to check that they mean the same motion. */
+/**
+ * Computes a motion's ID, a hash of its content. Operators type the ID to name the motion, and compare IDs to check
+ * that they mean the same one.
+ */
 export const motionIdOf = (motion: Motion): string => idOf("rt/motion/v1", pack(motionPart, motion));
 
 export const reportPart = struct<RevivalReport>({
@@ -140,12 +149,12 @@ export interface Stuck {
    */
   readonly lost: readonly Seat[];
   /**
-   * The validators that still have their stored votes, but cannot vote with the others, because they do not start this
-   * height in the same round. This happens when a revival moves its participants to a new round, and these validators
-   * either have not completed that revival or took no part in it.
+   * The validators that still have their stored votes, but cannot vote with the others, because a revival has separated
+   * them. A revival moves its participants to a new round. A validator that has not completed the revival, or took no
+   * part in it, does not start this height in that round.
    */
   readonly apart: readonly Seat[];
-  /** The validators without a link to this node. */
+  /** The validators that have no link to this node, or that the operator has named to leave out of a revival. */
   readonly absent: readonly Seat[];
   /** True if the table stays stuck even when the absent validators return. */
   readonly isCertain: boolean;

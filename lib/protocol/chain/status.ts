@@ -22,7 +22,7 @@ export interface Status {
    */
   readonly nullified: Bytes;
   readonly voteFloor: Height;
-  /** The first height at which idle mode is possible, as far as the sender knows (P14). */
+  /** The first height at which the table may enter idle mode, as far as the sender knows. Activity raises it (P14). */
   readonly idleFrom: Height;
   /** Which messages of its current round the sender already has. The peer responds with only the missing messages. */
   readonly seen: SeenOfRound;

@@ -8,8 +8,9 @@ import type { VouchScope } from "./seatChange";
 import { type Motion, motionIdOf } from "./standing";
 
 /**
- * An operator's request, with only the fields that `replaces` needs to detect a conflict between two requests. `leave`
- * (a seat handover) and `revive` need no fields, because a validator holds at most one request of each of these types.
+ * An operator's request, reduced to the fields that `replaces` needs to detect a conflict between two requests. The
+ * types `leave` (hand over the seat) and `revive` (restart a stuck table) need no fields, because a validator keeps at
+ * most one request of each of these types.
  */
 export type Decision =
   | { readonly type: "vouch"; readonly key: PublicKey; readonly scope: VouchScope }
@@ -42,9 +43,9 @@ function seatDecidedBy(decision: Decision, validators: Seated): number {
 
 export const sharesSubject = (later: Amendment, earlier: Amendment): boolean =>
   later.values.some(({ name }) => earlier.values.some((held) => held.name === name)) ||
-  // There are two key lists, `readers` and `submitters`. Removing a key from either list also cancels an earlier
-  // request to add that key to the other list. Otherwise a removed reader could be added as a submitter, and submitters
-  // may read too (P42).
+  // Two requests about the same key in the same list (`readers` or `submitters`) conflict. A request to remove a key
+  // from one list also cancels an earlier request to add that key to the other list. Otherwise the earlier request
+  // could make a removed reader a submitter, and submitters may read too (P42).
   later.keys.some(({ list, key, isListed }) =>
     earlier.keys.some((held) => held.key === key && (held.list === list || (held.isListed && !isListed))),
   ) ||
