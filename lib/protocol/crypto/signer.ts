@@ -17,7 +17,7 @@ export type StoredSigningKey =
   | { readonly type: "raw"; readonly secretKey: Bytes };
 
 export interface SigningKey {
-  /** 32 bytes. */
+  /** The 32-byte Ed25519 public key. */
   readonly publicKey: Bytes;
   /** Returns the 64-byte Ed25519 signature of the message (RFC 8032 §5.1.6). */
   sign(message: Bytes): Promise<Bytes>;
@@ -31,7 +31,8 @@ export interface SigningKeyError {
 
 /**
  * Generates a signing key.
- * @param subtle omit it to get a raw key, or if the platform has no WebCrypto
+ * @param subtle the platform's WebCrypto, with which the key is non-extractable where Ed25519 is supported. Without it,
+ *   the key is 32 raw bytes.
  */
 export async function generateSigningKey(subtle?: SubtleCrypto): Promise<SigningKey> {
   const nonExtractable = subtle === undefined ? undefined : await generateNonExtractableKey(subtle);
@@ -55,7 +56,7 @@ export async function openSigningKey(
   return error("signing-key-malformed", "got a public key that is not an acceptable point");
 }
 
-/** A non-extractable key, or undefined where the platform has no working Ed25519. */
+/** Generates a WebCrypto key that scripts cannot read. Returns undefined if the platform has no working Ed25519. */
 async function generateNonExtractableKey(subtle: SubtleCrypto): Promise<SigningKey | undefined> {
   try {
     const { publicKey, privateKey } = await subtle.generateKey(ALGORITHM, false, ["sign", "verify"]);

@@ -19,7 +19,7 @@ export interface Verifier {
   verify(signature: Bytes, message: Bytes, publicKey: Bytes): Promise<boolean>;
 }
 
-/** A platform's Ed25519. It may refuse signatures that are valid under ZIP-215. */
+/** A platform's Ed25519 implementation, such as WebCrypto. It may reject signatures that are valid under ZIP-215. */
 export interface Ed25519Engine<Key> {
   importKey(publicKey: Bytes): Promise<Key>;
   verify(key: Key, signature: Bytes, message: Bytes): Promise<boolean>;
@@ -72,7 +72,7 @@ export function createVerifierOn<Key>(engine: Ed25519Engine<Key>, decide = NOBLE
         const key = await importing;
         if (key !== null && (await engine.verify(key, signature, message))) return true;
       } catch {
-        // An engine may throw instead of returning false. `decide` then checks the signature.
+        // An engine may throw instead of returning false. Treat both alike: `decide` below checks the signature again.
       }
       return decide(signature, message, publicKey);
     },

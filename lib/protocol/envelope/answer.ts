@@ -27,8 +27,8 @@ import type { Primitives, SealTable } from "./types";
 export interface AnswerEntry {
   readonly txId: TxId;
   /**
-   * The seat's decrypted share. It is null if the envelope's slot for this seat does not decrypt, or if the decrypted
-   * share does not match the hash in that slot. Such a slot is called "unfit".
+   * The seat's decrypted share. It is null if the envelope's encrypted share for this seat (its slot) does not decrypt,
+   * or if the result does not match the hash in that slot. Such a slot is called "unfit".
    */
   readonly share: Bytes | null;
 }
@@ -63,7 +63,7 @@ export function answerTo(
   return typeof checked === "string" ? null : answerToChecked(p, checked, seat, vrfSecret, txId);
 }
 
-/** {@link answerTo} for an envelope that the caller has checked. */
+/** Decrypts a seat's share like {@link answerTo}, for an envelope that has already passed `checkEnvelope`. */
 export function answerToChecked(
   p: Primitives,
   checked: CheckedEnvelope,
@@ -87,7 +87,7 @@ export function splitEntries(params: Pick<Params, "maxTxBytes">, entries: readon
 export const entriesPerAnswer = ({ maxTxBytes }: Pick<Params, "maxTxBytes">): number =>
   Math.floor((maxTxBytes - encodedTxBytes(transactionOf(ANSWER_TAG)) - FIXED_BYTES) / ENTRY_BYTES_MAX);
 
-/** The bytes that a validator signs with its signing key to authenticate an answer. */
+/** The bytes that a validator signs with its signing key to authenticate an answer (its published shares). */
 export const answerBytes = (networkId: NetworkId, unsigned: UnsignedAnswer): Bytes =>
   concatBytes(SIGNATURE_LABEL, fromHex(networkId), unsignedCodec.encode(unsigned));
 

@@ -108,8 +108,8 @@ function envelopeOf(p: Primitives, table: SealTable, context: Bytes, seed: Bytes
 }
 
 /**
- * An envelope that is sealed for the validator set `table` and has a valid signature. The encrypted shares in its slots
- * are unchecked, and may still be wrong.
+ * An envelope that is sealed for the validator set `table` and has a valid signature. The encrypted shares that it
+ * holds for the seats are unchecked, and may still be wrong.
  */
 export interface CheckedEnvelope {
   readonly table: SealTable;
@@ -146,7 +146,7 @@ export function checkEnvelopes(
   return all.map((each) => (areValid && typeof each !== "string" ? each.ifValid : verified(p, each)));
 }
 
-/** An envelope that has passed every check but that of its signature. */
+/** An envelope that has passed all other checks, but whose signature is not verified yet. */
 interface Unverified {
   readonly check: SignatureCheck;
   readonly ifValid: CheckedEnvelope;

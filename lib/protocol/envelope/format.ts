@@ -24,7 +24,7 @@ export interface Slot {
 export interface UnsignedEnvelope {
   readonly setHash: SetHash;
   readonly oneTimeKey: Bytes;
-  /** One slot for each seat, in seat order. */
+  /** For each seat, in seat order: its encrypted share and that share's hash. */
   readonly slots: readonly Slot[];
   /** The padded payload, encrypted. */
   readonly ciphertext: Bytes;

@@ -65,9 +65,10 @@ export interface Opener<Block extends OpenerBlock = OpenerBlock> {
    */
   addBlock(block: Block, table: SealTable | null): void;
   /**
-   * Adds the answers of one height. The caller passes all transactions of the answers' namespace at this height, in
-   * order. Transactions that are not answers are ignored, and so is a height that was added before. While an envelope
-   * is waiting for answers, the caller must add every height after the envelope's block, without gaps.
+   * Adds the answers (transactions in which validators publish their decryption shares) that became final at one
+   * height. The caller passes all transactions of the answers' namespace at this height, in order. Transactions that
+   * are not answers are ignored, and so is a height that was added before. While an envelope is waiting for answers,
+   * the caller must add every height after the envelope's block, without skipping any.
    */
   addAnswers(height: Height, txIds: readonly TxId[], body: readonly Transaction[]): void;
   /** The height with which to call `addAnswers` next. Null if no envelope is waiting for answers. */
@@ -81,7 +82,7 @@ export interface Opener<Block extends OpenerBlock = OpenerBlock> {
   progress(txId: TxId): Progress | null;
 }
 
-/** The answers counted so far for an envelope that is not yet opened or void. */
+/** For an envelope whose outcome is still undecided: the seats that have responded so far, and their valid shares. */
 interface Tally {
   /** The envelope's index in the block's body. */
   readonly index: number;
@@ -165,8 +166,8 @@ export function createOpener<Block extends OpenerBlock = OpenerBlock>(
 }
 
 /**
- * Starts a tally of answers for each envelope of the block that passes `checkEnvelopes`. An envelope that fails is void
- * immediately, because validators never publish shares for it.
+ * Starts collecting the validators' decryption shares for each envelope of the block that passes `checkEnvelopes`. An
+ * envelope that fails is immediately void (it yields no payload), because validators never publish shares for it.
  */
 function startTallies(p: Primitives, params: Pick<Params, "sealedMax">, block: OpenerBlock, into: Waiting): void {
   const found = [...block.body.entries()].filter(([, tx]) => isEnvelope(params, tx));
@@ -205,8 +206,9 @@ function count(p: Primitives, { blockId, table, openings, tallies }: Waiting, an
 }
 
 /**
- * The envelope's outcome, or null if it needs more answers. Opening is tried before giving up, because the answer that
- * completes a quorum may also bring the last share that is needed.
+ * Decides an envelope's outcome from the shares so far, or returns null if more validators must publish theirs. The
+ * test for enough valid shares comes before the test for `too-few-shares`, because the validator that completes a
+ * quorum may also supply the last share that is needed.
  */
 function outcomeOf(p: Primitives, { checked, answered, shares, answers }: Tally): Opening | null {
   if (shares.size === sharesNeeded(checked.table)) {

@@ -41,8 +41,8 @@ export function loadPrimitives(): Promise<Primitives> {
 const ofCurve = new WeakMap<WasmCurve, Primitives>();
 
 /**
- * The primitives for a WebAssembly module that the caller has loaded itself. Without a module, the result is noble's
- * primitives.
+ * Returns the cryptographic operations for envelopes, backed by a WebAssembly module that the caller has already
+ * loaded. If `curve` is undefined, returns the JavaScript implementations from the noble library.
  */
 export function primitivesOn(curve: WasmCurve | undefined): Primitives {
   if (curve === undefined) return NOBLE_PRIMITIVES;

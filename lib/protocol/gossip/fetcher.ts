@@ -9,8 +9,8 @@ import type { PeerId } from "@/lib/base/peer";
 export interface Fetcher<Id extends string> {
   readonly byId: Map<Id, Want>;
   /**
-   * For each peer, the number of wants that count towards its limit: the IDs that this peer was the first to announce,
-   * and that no block needs.
+   * For each peer, the number of IDs being fetched that count towards its `WANTS_PER_ANNOUNCER_MAX`: the IDs that this
+   * peer was the first to announce, and that no block needs.
    */
   readonly announced: Map<PeerId, number>;
   /** Per peer, when it last delivered something that was wanted, on the monotonic clock. */
@@ -31,14 +31,18 @@ export interface Fetcher<Id extends string> {
    * node expects the stream to bring the missing transactions of a proposed block.
    */
   stream?: { readonly peer: PeerId; readonly atMs: number; isAwaited: boolean } | undefined;
-  /** When this node last waited in vain for a stream to bring a proposed block's transactions. */
+  /** When this node last timed out while it waited for `stream` to bring a proposed block's missing transactions. */
   streamFailedAtMs?: number;
 }
 
 interface Want {
-  /** The peers that may have the ID. The first is the peer that was asked last, or that will be asked first. */
+  /**
+   * The peers that may have the ID. `holders[0]` got the latest request, or will get the next if `askedAtMs` is null.
+   */
   readonly holders: PeerId[];
-  /** When the last request was sent, on the monotonic clock; null if the first holder has not been asked yet. */
+  /**
+   * When this node requested the ID from `holders[0]`, on the monotonic clock; null if it has not asked that peer yet.
+   */
   askedAtMs: number | null;
   attempts: number;
   /** True if a block of the current height needs the ID. The fetcher then never stops retrying. */
@@ -65,9 +69,10 @@ interface Want {
 /** The minimum request timeout, after which the next holder is asked. It allows a few round trips on a bad link. */
 export const FETCH_RETRY_MS = 400;
 /**
- * Limits the retry backoff in proportion to the number of wanted IDs. The retry interval quadruples with each attempt,
- * up to this value times the number of wanted IDs: for example, up to 3 seconds with 1,000 IDs. A few missing IDs are
- * thus requested again quickly, while the retries for thousands of slow or nonexistent IDs do not add up to megabytes.
+ * The cap on the retry interval, in milliseconds per missing ID. The interval quadruples with each attempt, up to this
+ * value times the number of IDs that are missing for the same reason (needed by a block, or announced by the same
+ * peer). For example, 1,000 IDs give a cap of 3 seconds. A few missing IDs are thus requested again quickly, while the
+ * retries for thousands of slow or nonexistent IDs do not add up to megabytes.
  */
 const RETRY_PER_WANT_MS = 3;
 /** The maximum retry interval for an ID. */
@@ -79,14 +84,15 @@ const RETRY_MAX_MS = 30_000;
  */
 export const DELIVERING_MAX_MS = 5_000;
 /**
- * Replaces {@link DELIVERING_MAX_MS} for an ID that a block needs. This limit applies once the fetcher has asked every
- * peer that is known to have the ID. Until then, the fetcher waits only `FETCH_RETRY_MS` before it asks the next peer.
+ * How long the fetcher waits for an ID that a block needs, if the peer that it asked is still delivering other
+ * transactions. It replaces {@link DELIVERING_MAX_MS} for such IDs. While a peer that may have the ID has not been
+ * asked yet, the fetcher waits only `FETCH_RETRY_MS`, and then asks that peer.
  */
 export const BLOCK_DELIVERING_MAX_MS = 2_000;
 /**
- * The pause after which a peer no longer counts as delivering transactions: `gaps` times the recent interval between
- * its deliveries, but at least `FETCH_RETRY_MS` and at most `maxMs`. `maxMs` is the time that two full messages take at
- * 500 kbit/s.
+ * Determines how long a peer may deliver nothing before the fetcher stops assuming that its response is on the way.
+ * That time is `gaps` times the recent interval between the peer's deliveries, but at least `FETCH_RETRY_MS` and at
+ * most `maxMs`. `maxMs` is the time that two messages of maximum size take at 500 kbit/s.
  */
 const QUIET = { gaps: 4, maxMs: 2_000 } as const;
 /** An observer's stream of transactions counts as ended once the observer has delivered nothing for this long. */
@@ -156,10 +162,11 @@ export function want<Id extends string>(
 }
 
 /**
- * Records that a proposed block needs this transaction. On a link, proposals have priority over transactions, so a
- * proposal can arrive while its transactions are still queued. If an observer is currently sending a stream of
- * transactions to all validators, a transaction that no peer has announced is probably in that stream. The fetcher then
- * sends no request yet, and waits as if it had asked that observer.
+ * Records that a proposed block needs this transaction, so that the fetcher requests it.
+ *
+ * The request is postponed if no peer has announced the transaction, and an observer is currently streaming
+ * transactions to all validators. The transaction is then probably still queued in that stream, because proposals have
+ * priority on a link and can overtake their transactions. The fetcher waits as if it had already asked that observer.
  */
 export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: readonly PeerId[], nowMs: number): void {
   const { stream, byId, streamFailedAtMs = Number.NEGATIVE_INFINITY } = fetcher;

@@ -35,9 +35,9 @@ interface Copy {
 /** The assumed speed of a link, 200 kbit/s. That is the speed of one of five links that share an uplink of 1 Mbit/s. */
 const SLOW_BYTES_PER_MS = 25;
 /**
- * If a sent transaction's estimated time in the send queue is below this value, the transaction does not count as in
- * transit, because it arrives before the peer would request it. A request for such a transaction shows that the peer
- * really lacks it, so this node responds.
+ * The shortest estimated time in the send queue for which a sent transaction counts as in transit. With a shorter
+ * queue, the transaction arrives before the peer would request it. If the peer requests it anyway, the peer really
+ * lacks it, so this node sends it again.
  */
 const QUEUED_MIN_MS = 150;
 /**
@@ -46,9 +46,9 @@ const QUEUED_MIN_MS = 150;
  */
 export const QUEUED_MAX_MS = 15_000;
 /**
- * This node ignores a request for a transaction that it has already sent, while the transaction may be in transit. If
- * the peer still requests the transaction this long after an ignored request, the transaction counts as lost and is
- * sent again. For example, the peer may have dropped it because a buffer was full.
+ * The time after which a sent transaction counts as lost, measured from the first request for it that this node has
+ * ignored because the transaction might be in transit. If the peer still requests the transaction after this time, this
+ * node sends it again. For example, the peer may have dropped it because a buffer was full.
  */
 export const LOST_AFTER_MS = 3_000;
 /** P23: the maximum number of entries in a link's `copies`. That many entries take about 2 MB of memory. */
@@ -68,16 +68,16 @@ export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"],
   const queuedMs = Math.min(QUEUED_MAX_MS, Math.max(0, log.drainedAtMs - nowMs) + bytes / SLOW_BYTES_PER_MS);
   log.drainedAtMs = nowMs + queuedMs;
   const isRepeated = log.copies.has(id);
-  // The estimated send queue is short, so do not ignore later requests for this ID. Still record the ID, so that a
-  // second copy is recognized as a repeat. A repeat can happen if other links fill the shared uplink, which makes this
-  // link slower than estimated.
+  // The estimated send queue is short, so do not ignore later requests for this ID. Still record the ID, so that this
+  // node notices if it sends the ID a second time. That can happen if other links fill the shared uplink, which makes
+  // this link slower than estimated.
   if (queuedMs < QUEUED_MIN_MS) {
     remember(log.copies, id, { after, untilMs: nowMs, isRepeated }, COPIES_MAX);
     return;
   }
   log.keptUntilMs = log.drainedAtMs + QUEUED_MAX_MS;
-  // Ignore requests for this ID until the copy has probably arrived. If this copy is a repeat, the link is probably
-  // slower than assumed, so wait twice as long.
+  // Ignore requests for this ID until the data has probably arrived. If this node has sent the same ID before, the link
+  // is probably slower than assumed, so ignore them for twice as long.
   const untilMs = nowMs + (isRepeated ? Math.min(QUEUED_MAX_MS, 2 * queuedMs) : queuedMs);
   remember(log.copies, id, { after, untilMs, isRepeated }, COPIES_MAX);
 }

@@ -23,7 +23,7 @@ import { checkForm, checkSignatures } from "./certificate";
 import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
 /**
- * True if the block is valid and final. Calls `emit` after each check.
+ * Verifies a block, and resolves to true if it is valid and final. Calls `emit` after each check.
  * @param outputOf verifies a VRF proof and returns its output, or null if the proof is invalid. Default: ECVRF.
  */
 export function verifyBlock(

@@ -29,7 +29,10 @@ export const WIDE_BUNDLE_FORMAT = "roundtable-proof/2";
  */
 const BUNDLE_BYTES_MAX = 512 * 1024;
 
-/** True if the transaction is final on the chain that the proof names. Calls `emit` after each step. */
+/**
+ * Verifies an inclusion proof. Resolves to true if the transaction is final on the chain whose genesis is in the proof.
+ * Calls `emit` after each step.
+ */
 export async function verifyBundle(
   bundle: InclusionBundle,
   verifier: Verifier,

@@ -8,8 +8,9 @@ import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { InclusionBundle, Receipt } from "@/lib/protocol/chain/proof";
 
 /**
- * Whether the file is on the checkpoint's chain. `unknown` means that the file alone cannot tell, and the headers
- * between its block and the checkpoint are needed.
+ * The result of comparing a proof file with a checkpoint: the file is on the checkpoint's chain ("connected"), is on
+ * another chain ("contradicted"), or does not hold enough to tell ("unknown"). To decide the last case, the caller
+ * needs the headers between the file's block and the checkpoint.
  */
 export type CheckpointResult = "connected" | "contradicted" | "unknown";
 

@@ -75,8 +75,8 @@ export const bytesUpTo =
     refuseForm(at, value, `lower-case hexadecimal digits of at most ${max} bytes`);
 
 /**
- * Decodes hexadecimal text, or returns null if the text is invalid. A payload can be long, so it is checked and decoded
- * in one pass.
+ * Decodes hexadecimal text, or returns null if the text is invalid. It does not call `isHex` first, because that would
+ * be a second pass over a payload that can be long.
  */
 function decoded(hex: string): Bytes | null {
   try {

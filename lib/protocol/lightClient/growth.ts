@@ -21,7 +21,10 @@ export interface Growth {
   readonly proof: readonly Bytes[];
 }
 
-/** True if both blocks are final and the older log is a prefix of the newer one. Calls `emit` after each step. */
+/**
+ * Verifies that both blocks are final, and that the older block's log is a prefix of the newer block's log. Resolves to
+ * true if so. Calls `emit` after each step.
+ */
 export function verifyGrowth(
   { older, newer, proof }: Growth,
   sets: KnownSets,

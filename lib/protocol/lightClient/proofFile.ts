@@ -70,7 +70,10 @@ function receiptInResponse(file: string): Result<Receipt, string> {
   return err(`got ${other.slice(0, 40)} next to the receipt, want ${proven.get(other) ?? "no such field"}`);
 }
 
-/** True if the transaction is final on the chain that the file names. Calls `emit` after each step. */
+/**
+ * Verifies a receipt or an inclusion proof. Resolves to true if the transaction is final on the chain whose genesis is
+ * in the file. Calls `emit` after each step.
+ */
 export const verifyProof = (
   proof: ProofFile,
   verifier: Verifier,
@@ -86,8 +89,9 @@ export const verifyProof = (
 export const openedPayloadOf = (proof: ProofFile): Bytes | null => (isOpened(proof) ? proof.opening.payload : null);
 
 /**
- * Whether the file's transaction is an envelope (P37), which depends on whether the table had sealing enabled. A
- * receipt shows if an amendment enabled it. An inclusion proof has no amendments, so its genesis parameters are used.
+ * Whether the file's transaction is an envelope, that is, a sealed transaction (P37). That depends on whether the table
+ * had sealing enabled. A receipt includes any amendment that enabled sealing. An inclusion proof includes no
+ * amendments, so only its genesis parameters count.
  */
 export const provesEnvelope = (proof: ProofFile): boolean =>
   isEnvelope(isReceipt(proof) ? sealingOf(proof) : proof.sealed.genesis.params, proof.tx);

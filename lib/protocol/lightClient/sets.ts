@@ -60,8 +60,8 @@ export async function afterStep(
 }
 
 /**
- * The validator set that must have certified this header. Undefined if the header's `seatsAfter` reveals a set change
- * that is not known.
+ * Returns the validator set that must have certified this header. Returns undefined if `known` lacks a change of the
+ * validator set, which shows in the header's `seatsAfter` (the hash of the set that applies after the block).
  */
 export function decidingSet({ tables, changedBy }: KnownSets, header: Header): ChainConfig | undefined {
   const table = tables.findLast(({ from }) => from <= header.height);

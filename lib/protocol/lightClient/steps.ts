@@ -1,4 +1,4 @@
-/** The result of one step of a verification, as the page shows it. */
+/** The result of one step of a verification, in the form that the web UI displays. */
 export interface CheckStep {
   readonly name: CheckName;
   readonly ok: boolean;

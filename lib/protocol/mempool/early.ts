@@ -16,25 +16,27 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { type Added, addToPool, entryOf, LANE_LIMITS, type LaneId, type Pool, pass, type Source } from "./pool";
 
-/** The buffer of each peer. Only peers with held transactions have an entry. */
+/** For each peer, the buffer of its transactions that cannot enter the mempool yet. An empty buffer has no entry. */
 export type Early = Map<PeerId, Held>;
 
 interface Held {
   readonly arrivals: Map<TxId, Arrival>;
-  /** For each awaited predecessor, the held transactions that wait for it. */
+  /** The transactions in this buffer that wait for a predecessor (an earlier transaction), by that predecessor's ID. */
   readonly successors: Map<TxId, Set<TxId>>;
-  /** The held transactions that wait only for room in the lane. */
+  /**
+   * The transactions in this buffer that wait for no earlier transaction, only for room in the peer's mempool queue.
+   */
   readonly ready: Set<TxId>;
   /**
-   * The held transactions whose predecessor has become final. The predecessor may have become final ahead of an even
-   * earlier transaction, which must still come first. The node therefore requests these transactions again, to learn
-   * their current predecessors.
+   * The transactions in this buffer whose predecessor (the transaction that must come first) has become final. They
+   * cannot simply enter the mempool, because an even earlier transaction may still be pending and must also come first.
+   * The node therefore requests them from the peer again: the response names their current predecessors.
    */
   readonly orphans: Set<TxId>;
   /**
-   * The gaps. A gap is a predecessor that the mempool has received from another peer, but not yet from this peer. Its
-   * held successors cannot enter the lane until this peer delivers it too. Gaps are tracked here, because the fetcher
-   * does not request transactions that the mempool already has.
+   * The IDs that this node must request from this peer, although the mempool already has them from another peer. Such a
+   * "gap" is the predecessor of a transaction in this buffer, which keeps waiting until this same peer has delivered
+   * the gap. Gaps are tracked here, because the fetcher does not request transactions that the mempool already has.
    */
   readonly gaps: Set<TxId>;
   bytes: number;
@@ -43,7 +45,7 @@ interface Held {
 export interface Arrival {
   readonly id: TxId;
   readonly tx: Transaction;
-  /** The ID of the transaction's predecessor, which must enter the lane first; null if there is none. */
+  /** The predecessor: the transaction that the sender says must enter the mempool before this one. Null if none. */
   readonly after: TxId | null;
   readonly isAfterFinal: boolean;
   /** True if the sender claims that it has sent the transaction to every validator. */
@@ -51,22 +53,23 @@ export interface Arrival {
 }
 
 /**
- * P23: the capacity of the buffer for one peer, which equals the capacity of the mempool's lane for that peer. Buffer
- * and lane together are as large as the queue in which the peer keeps its own clients' transactions
- * (`LANE_LIMITS.own`), so this node has room for that whole queue. If a transaction does not fit, it is dropped, and
- * the peer announces it again.
+ * P23: the capacity of one peer's buffer. It equals the capacity of that peer's lane (its queue in the mempool). Buffer
+ * and lane together can thus take all the pending transactions of the peer's own clients, which `LANE_LIMITS.own`
+ * limits. If a transaction does not fit, this node drops it, and the peer announces it again later.
  */
 const HELD_LIMITS = LANE_LIMITS.other;
 /**
- * The size limits of one request for gaps. A gap is a predecessor that this node already has from another peer, but
- * must also receive from the peer that named it.
+ * The size limits of one request for gaps. A gap is a transaction that this node already has from another peer, but
+ * requests from this peer too, because one of this peer's later transactions waits for it (see `Held.gaps`).
  */
 const GAP_LIMITS = { txs: 1_024, bytes: 256 * 1024 } as const;
 
 /**
- * Adds a transaction that is not final to the mempool. If the transaction cannot enter its lane yet, holds it in the
- * peer's buffer. Afterwards, call {@link release} to move any unblocked transactions into their lanes.
- * @returns `full` if the lane or the buffer has no room for the transaction
+ * Adds a pending transaction from a peer to that peer's lane (its queue in the mempool). If the transaction cannot
+ * enter the lane yet, it goes into the peer's buffer instead. Afterwards, call {@link release}, which moves the
+ * buffered transactions that waited for this transaction into the lane.
+ * @returns `held` if the transaction waits in the buffer for an earlier transaction, or `full` if the lane or the
+ *   buffer has no room for it
  */
 export function offer(
   pool: Pool,
@@ -95,9 +98,9 @@ export function mayFollow({ lanes }: Pool, from: PeerId, laneId: LaneId, { after
 }
 
 /**
- * Handles a transaction that is already final when it arrives. The transaction does not enter the lane. But its held
- * successors may now enter, provided that the transaction itself arrived in order: either it has no predecessor, or the
- * same peer has delivered that predecessor.
+ * Records a transaction that is already final when a peer delivers it, so that the peer's later transactions stop
+ * waiting for it. The transaction itself does not enter the mempool. If it names a predecessor (a transaction that must
+ * come first) that this peer has not delivered, nothing is recorded, and the later transactions keep waiting.
  */
 export function offerFinal(pool: Pool, early: Early, from: PeerId, lane: LaneId, arrival: Arrival): void {
   if (!mayFollow(pool, from, lane, arrival)) return;
@@ -119,7 +122,10 @@ function sourceOf({ lanes }: Pool, from: PeerId, laneId: LaneId, { id, after }: 
   return { from, chain: after === null ? id : ((lane?.queue.get(after) ?? lane?.passed.get(after))?.chain ?? null) };
 }
 
-/** Call when the peer has delivered `id` in order. Marks the held transactions that waited for `id` as ready. */
+/**
+ * Marks the transactions that waited for `id` in the peer's buffer as ready to enter the mempool. Call it when the peer
+ * has delivered `id`, and `id` itself waits for no earlier transaction.
+ */
 function wake(early: Early, from: PeerId, id: TxId): void {
   const held = early.get(from);
   if (held === undefined) return;
@@ -131,9 +137,9 @@ function wake(early: Early, from: PeerId, id: TxId): void {
 }
 
 /**
- * Records `id` as a gap, a predecessor that this node must request from the peer `from`. Two conditions must hold: a
- * transaction in that peer's buffer waits for `id`, and the mempool has `id` only from other peers. See
- * {@link takeGaps}.
+ * If a transaction in the buffer of the peer `from` waits for `id`, and the mempool has `id` only from other peers,
+ * records `id` as a gap. The node must request a gap from this peer too, because only a delivery by the same peer lets
+ * the waiting transaction enter the mempool. See {@link takeGaps}.
  */
 export function noteGap(pool: Pool, early: Early, from: PeerId, id: TxId): void {
   const held = early.get(from);
@@ -141,9 +147,9 @@ export function noteGap(pool: Pool, early: Early, from: PeerId, id: TxId): void 
 }
 
 /**
- * Removes and returns the gaps to request from a peer (see `Held.gaps`). When a gap arrives, its own predecessor often
- * turns out to be a gap too. To save round trips, the result therefore also includes the transactions that precede each
- * gap in the mempool.
+ * Removes and returns the gaps to request from a peer: transactions that the mempool has only from other peers, and
+ * that this peer's buffered transactions wait for. When the peer delivers a gap, the transaction before it often turns
+ * out to be a gap too. To save round trips, the result also includes the transactions before each gap in the mempool.
  */
 export function takeGaps(pool: Pool, early: Early, from: PeerId, lane: LaneId): TxId[] {
   const gaps = early.get(from)?.gaps ?? new Set();
@@ -189,9 +195,9 @@ const createHeld = (): Held => ({
 });
 
 /**
- * Drops a peer's buffer and forgets which transactions its link has delivered. Called when the peer has lost its
- * mempool. The peer may then accept the same transactions again in a different order, so a transaction that it
- * delivered earlier must no longer count as a delivered predecessor.
+ * Drops a peer's buffer, and forgets which transactions the peer has delivered. Call it when the peer has lost its
+ * mempool. The peer may then accept the same transactions again in a different order, so its earlier deliveries no
+ * longer show which transaction must come first.
  */
 export function forgetOrder(pool: Pool, early: Early, from: PeerId, lane: LaneId): void {
   early.delete(from);
@@ -201,8 +207,9 @@ export function forgetOrder(pool: Pool, early: Early, from: PeerId, lane: LaneId
 }
 
 /**
- * Call when a transaction is final or can never become final. Removes the transaction from every peer's buffer. Held
- * transactions that name it as their predecessor are marked as orphans, so that the node requests them again.
+ * Removes a transaction from every peer's buffer. Call it when the transaction is final or can never become final. The
+ * buffered transactions that waited for it become orphans: the node requests them from the peer again, to learn whether
+ * they must now wait for an even earlier transaction.
  */
 export function resolve(early: Early, id: TxId): void {
   if (early.size === 0) return;
@@ -214,8 +221,9 @@ export function resolve(early: Early, id: TxId): void {
 }
 
 /**
- * Returns the orphans (held transactions whose predecessor is final) by peer, so that the caller requests them again.
- * An orphan is returned only once, unless it arrives again.
+ * Returns the orphans by peer: the buffered transactions that wait for a transaction that is already final. The caller
+ * requests each orphan again, although this node has it, because the response names the pending transaction (if any)
+ * that the orphan must now follow. An orphan is returned only once, unless it arrives again.
  */
 export function takeOrphans(early: Early): Map<PeerId, TxId[]> {
   const orphans = new Map<PeerId, TxId[]>();
@@ -242,19 +250,20 @@ function remove(held: Held, id: TxId): void {
 }
 
 /**
- * Moves the held transactions that no longer wait for a predecessor into their lanes, as far as the lanes have room.
- * Returns, by peer, those that are new to the mempool.
+ * Moves transactions from the peers' buffers into the mempool, if they no longer wait for an earlier transaction and
+ * the peer's lane (its queue in the mempool) has room. Returns the moved transactions that are new to the mempool, by
+ * peer.
  */
 export function release(pool: Pool, early: Early, laneOf: (peer: PeerId) => LaneId): Map<PeerId, Arrival[]> {
   const released = new Map<PeerId, Arrival[]>();
   for (const [peer, held] of early) {
     const entered: Arrival[] = [];
-    // The loop also visits the successors that become ready meanwhile.
+    // `enter` adds the transactions that waited for `id` to `held.ready`, so this loop visits them too.
     for (const id of held.ready) {
       const arrival = present(held.arrivals.get(id), "a transaction that is ready");
       const { after } = arrival;
-      // If the peer has gained or lost a seat in the meantime, its lane has changed, and the new lane may lack the
-      // predecessor.
+      // If the peer has gained or lost a seat since it sent this transaction, the peer now has a different lane. That
+      // lane may lack `after`, the transaction that must come first. This transaction must then wait for `after` again.
       if (after !== null && pool.laneOf.has(after) && !mayFollow(pool, peer, laneOf(peer), arrival)) {
         offer(pool, early, peer, laneOf(peer), arrival);
         continue;
@@ -270,13 +279,18 @@ export function release(pool: Pool, early: Early, laneOf: (peer: PeerId) => Lane
 
 export const isHeld = (early: Early, from: PeerId, id: TxId): boolean => early.get(from)?.arrivals.has(id) ?? false;
 
-/** The predecessor that a held transaction still waits for; null if the transaction waits only for room. */
+/**
+ * Returns the ID of the earlier transaction for which `id` waits in the peer's buffer. Returns null if `id` waits only
+ * for room in the mempool, or is not in the buffer.
+ */
 export function awaitedBy(early: Early, from: PeerId, id: TxId): TxId | null {
   const held = early.get(from);
   return held === undefined || held.ready.has(id) ? null : (held.arrivals.get(id)?.after ?? null);
 }
 
-/** Looks up a transaction in the buffers of all peers, because a proposed block may list a held transaction. */
+/**
+ * Looks up a transaction in all peers' buffers. A proposed block may list a transaction that is still buffered here.
+ */
 export function heldTx(early: Early, id: TxId): Transaction | undefined {
   for (const { arrivals } of early.values()) {
     const arrival = arrivals.get(id);

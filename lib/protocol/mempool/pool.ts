@@ -36,8 +36,8 @@ interface Bringer {
 }
 
 /**
- * The lane for a peer's transactions. If the peer has disconnected (`peer` is undefined), the result is the first
- * observer lane.
+ * Returns the lane (mempool queue) that a peer's transactions enter. A peer that has disconnected (`peer` is undefined)
+ * has no lane of its own, so its transactions enter the first observer lane.
  */
 export const laneOf = (peer: Bringer | undefined): Exclude<LaneId, "own"> =>
   peer === undefined ? "guest 0" : peer.seat === null ? peer.guestLane : `seat ${peer.key}`;
@@ -55,18 +55,19 @@ export function freeGuestLane(others: Iterable<Bringer>): GuestLane {
 export const isGuest = (lane: LaneId): lane is GuestLane => lane.startsWith("guest ");
 export const isOfAnswers = (lane: LaneId): lane is AnswerLane => lane.startsWith("answers ");
 
-/** How a transaction has entered a lane. */
+/** Which peer delivered a transaction to a lane, and which earlier transactions it must follow. */
 export interface Source {
   /**
-   * The peer that delivered the transaction. A later transaction that names this transaction as its predecessor may
-   * enter the lane only if it comes from the same peer. If the value is null, no peer's transaction may enter the lane
-   * with this predecessor.
+   * The peer that delivered the transaction. If a later transaction names this one as its predecessor (the transaction
+   * that must come first), it may enter the lane only from the same peer. Null if no peer's delivery counts: for
+   * example, for a local submission, or after the peer has lost its mempool.
    */
   from: PeerId | null;
   /**
-   * The first transaction of this transaction's chain of predecessors. For example, if C names B as its predecessor, B
-   * names A, and A names none, the value is A for all three. Null if the chain is unknown. A proposer must then keep
-   * this transaction behind all earlier transactions of the lane.
+   * The ID of the first transaction in the ordered sequence to which this transaction belongs. For example, if the
+   * sender says that C must follow B, that B must follow A, and that A follows nothing, the value is A for all three.
+   * If the sequence is unknown, the value is null, and a proposer keeps this transaction behind all earlier ones of the
+   * lane.
    */
   chain: TxId | null;
 }
@@ -125,7 +126,9 @@ interface Lane {
    * its own clients.
    */
   copies: number;
-  /** The oldest and the newest of the ordered transactions in the queue. */
+  /**
+   * The oldest and the newest transaction in the queue, ignoring those that are exempt from its order (`isOrdered`).
+   */
   first: TxId | null;
   last: TxId | null;
   entered: number;
@@ -143,9 +146,9 @@ interface Lane {
 }
 
 /**
- * The number of final transactions that a lane remembers as possible predecessors (`passed`). If a new transaction
- * names a final predecessor that the lane has forgotten, the node requests the new transaction again, to learn its
- * current predecessor.
+ * The number of recently finalized transactions that a lane remembers (`passed`), because a peer may still say that a
+ * new transaction must follow one of them. If the lane has forgotten that final transaction, the node requests the new
+ * transaction again, to learn which pending transaction it must now follow.
  */
 const PASSED_MAX = 128;
 
@@ -288,8 +291,8 @@ export function emptyPool(pool: Pool): void {
 }
 
 /**
- * Remembers a transaction that was already final when a peer delivered it. The peer's next transaction can then name it
- * as its predecessor and enter the lane.
+ * Remembers a transaction that was already final when a peer delivered it. If the peer's next transaction must follow
+ * this one, it can then enter the lane without waiting.
  */
 export function pass(pool: Pool, lane: LaneId, id: TxId, source: Source): void {
   remember(laneIn(pool, lane).passed, id, source, PASSED_MAX);
@@ -325,8 +328,9 @@ export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined
 }
 
 /**
- * True if a receiver that follows predecessors backwards from `end` reaches every earlier relayed transaction of this
- * lane. Only then may the lane's next transaction name `end` as its predecessor.
+ * Whether this node may name `end` as the predecessor of the lane's next transaction, that is, as the transaction that
+ * must come first. It may if a receiver that follows predecessors backwards from `end` reaches every earlier relayed
+ * transaction of this lane.
  *
  * If `end` is in two lanes, this node may take the predecessor of `end` from the other lane (see `sendingLane`). The
  * other lane must then contain this lane's relayed transactions up to `end`, in the same order.
@@ -353,12 +357,12 @@ function isCovered(pool: Pool, laneId: LaneId, end: TxId): boolean {
 }
 
 /**
- * Finds a predecessor to name instead of `end`, when `isCovered` has rejected `end`. For example, this lane holds A, B,
- * C, but this node sends A and B in the order of another lane, which holds B, A. C must then name A, because A names B,
- * and so a receiver reaches both.
+ * Chooses the predecessor (the transaction that must come first) for the transaction after `end`, when `isCovered` has
+ * rejected `end` itself. Among this lane's transactions up to `end`, it returns the one that is last in the lane whose
+ * order this node sends them in (see `sendingLane`). Returns undefined if that is not the same lane for all of them.
  *
- * Returns the transaction that comes last in the other lane, among this lane's transactions up to `end`. Returns
- * undefined if those transactions are not all sent in the order of the same lane (see `sendingLane`).
+ * For example, this lane holds A, B, C, but this node sends A and B in the order of another lane, which holds B, A. C
+ * must then name A as its predecessor: A names B, so a receiver that follows predecessors from C reaches both.
  */
 function lastCopy(pool: Pool, lane: LaneId, end: TxId): TxId | undefined {
   const other = sendingLane(pool, end);
@@ -383,9 +387,9 @@ function sendingLane(pool: Pool, id: TxId): LaneId {
 }
 
 /**
- * The nearest earlier transaction in a lane that can be the predecessor of `id`. A local submission can follow only a
- * local submission, and a relayed transaction only a relayed one, because the two kinds were submitted to different
- * nodes.
+ * Returns the nearest earlier transaction in the lane that is of the same kind as `id`: a local submission, or a
+ * transaction relayed for a peer. The two kinds were submitted to different nodes, so a transaction never has to follow
+ * one of the other kind.
  */
 function previousIn(pool: Pool, laneId: LaneId, id: TxId): TxId | null {
   const lane = laneIn(pool, laneId);
