@@ -30,7 +30,10 @@ import { blockRecord, open, openBody, plainRecord, poolRecord, put, setRecord, s
 import { stepKey } from "./steps";
 import { StorageError } from "./store";
 
-/** Returns the record as it was originally written, or undefined if no correction can be confirmed. */
+/**
+ * Corrects one flipped bit in a damaged record, and returns the change that writes the corrected record. Returns
+ * undefined if no single bit explains the damage, or if hashes or signatures do not confirm the result.
+ */
 export async function corrected(reader: Reader, table: TableName, key: string): Promise<Put | undefined> {
   const guarded = await reader.get(table, key);
   const bytes = guarded && unflip(`${table}/${key}`, guarded);
@@ -116,8 +119,9 @@ async function isNamedSet(reader: Reader, bytes: Bytes): Promise<boolean> {
     ["blocks", (await reader.lastKey("blocks", EVERYTHING)) ?? ""],
   ] as const) {
     const block = open(table, key, blockRecord, await reader.get(table, key));
-    // P40: the set's hash does not cover amended parameters, so they are checked separately. Only the block that
-    // changes the set can confirm the parameters, because its `seedAfter` contains their hash.
+    // P40: a stored set also holds the table's parameters if they were amended, but the set's hash does not cover them.
+    // So `provesParams` checks them separately. Only the block that changes the set can confirm amended parameters,
+    // because that block's `seedAfter` contains their hash.
     if (typeof block === "object" && block.header.seatsAfter === hash && provesParams(block.header.seedAfter, params))
       return true;
   }

@@ -101,8 +101,8 @@ export async function openDurableStore(
     fill: async (blocks, whole) => indexAgain(index, await fillBlocks(engine, blocks, whole)),
     async usage() {
       const { usedBytes, quotaBytes } = await engine.usage();
-      // `usage` also allocates the disk reserve (reserve.ts). The first call skips that step, because a starting
-      // validator should not wait for a large write.
+      // Every call of `usage` but the first also allocates the disk reserve (reserve.ts), if necessary. The first call
+      // does not, because a starting validator should not wait for a large write.
       if (!wasAsked) {
         wasAsked = true;
         return { usedBytes, quotaBytes };
@@ -167,7 +167,8 @@ async function commit(
 }
 
 /**
- * The full commit, which reads everything that the batches depend on before it writes. voteCommit.ts has the fast path.
+ * Commits any kind of batch: first reads everything that the batches depend on, and then writes. This is the "full
+ * commit". The fast path for votes (voteCommit.ts) does not read first.
  */
 const commitFully = (
   engine: Engine,
@@ -244,8 +245,9 @@ async function openPoolIndex(engine: Engine): Promise<PoolIndex> {
 }
 
 /**
- * Tries to correct a damaged pool record. If the correction fails, the record is treated as empty and later deleted.
- * That is safe, because no vote depends on the pool. The boot image reports the loss.
+ * Tries to correct a damaged pool record, and returns its entries. If the correction fails, returns undefined, and the
+ * record is treated as empty and later deleted. That is safe, because no vote depends on the pool. `boot()` reports the
+ * loss as `isPoolDamaged`.
  */
 async function rebuiltPool(engine: Engine, key: string): Promise<readonly PoolEntry[] | undefined> {
   const read = () =>

@@ -8,7 +8,10 @@ import type { KeyRange } from "./keys";
 
 /** The database tables. Add a new one at the end, because journal records identify each by its index in this list. */
 export const TABLES = [
-  /** Marks, which are named metadata records such as the vote floor, the promised attempt and the signed genesis. */
+  /**
+   * Marks, which are named metadata records. Examples are the signed genesis, the vote floor (the lowest height at
+   * which the validator may sign), and the promised attempt (the latest attempt at a genesis that it has acknowledged).
+   */
   "marks",
   "slots",
   "certificates",
@@ -79,9 +82,9 @@ export interface Engine {
   readonly isAlone?: true;
   read<T>(tables: readonly TableName[], body: (reader: Reader) => Promise<T>): Promise<T>;
   /**
-   * Runs `body`, which reads, and then applies the changes that `body` returns, in order and atomically. If the promise
-   * rejects, nothing was changed, except after the error `failed`, when the outcome is unknown. No other transaction on
-   * these database tables runs in between. If `body` throws, nothing is changed.
+   * Runs `body`, which reads, and then applies the changes that `body` returns, in order and atomically. No other
+   * transaction on these database tables runs in between. If `body` throws, nothing is changed. If the write itself
+   * rejects, nothing was changed either, unless the error's code is `failed`: then the outcome is unknown.
    */
   write<T>(
     tables: readonly TableName[],
@@ -90,11 +93,11 @@ export interface Engine {
   ): Promise<T>;
   /**
    * A faster form of `write` that does not wait for a read first. It inserts the `fresh` records, whose keys must not
-   * exist yet, and applies `changes`, with `strict` durability. This halves the round trips if each request of the
-   * engine is a message to another process. An engine that would gain nothing omits the method.
+   * exist yet, and applies `changes`, with `strict` durability. That takes one round trip instead of two, which matters
+   * if the database runs in another process. An engine that would gain nothing omits the method.
    * @param seen the database table and key of a record to read in the same transaction
-   * @returns the value that `seen` had just before the write. If a key of `fresh` already exists, returns undefined and
-   *   changes nothing.
+   * @returns the value that the record `seen` had just before the write. If a key of `fresh` already exists, returns
+   *   undefined and changes nothing.
    */
   add?(
     tables: readonly TableName[],

@@ -26,7 +26,7 @@ export const needsFormat = (version: number): Put => put("marks", `${MARKS}/${nu
 
 const versionIn = (key = ""): number => (key.startsWith(`${MARKS}/`) ? numberOf(key.slice(MARKS.length + 1)) : 0);
 
-/** Returns the highest version that these changes require, or 0. */
+/** Returns the highest format version that these changes write (see {@link needsFormat}), or 0 if they write none. */
 export const formatAfter = (changes: readonly Change[]): number =>
   changes.reduce(
     (most, one) => (one.type === "put" && one.table === "marks" ? Math.max(most, versionIn(one.key)) : most),
@@ -36,7 +36,10 @@ export const formatAfter = (changes: readonly Change[]): number =>
 export const readFormat = async (reader: Reader): Promise<number> =>
   versionIn(await reader.lastKey("marks", within(MARKS)));
 
-/** @throws StorageError `newer` */
+/**
+ * Refuses a store whose format version is above `highest`, because this software could misread its records.
+ * @throws StorageError `newer`
+ */
 export function refuseNewer(version: number, highest = STORE_FORMAT): void {
   if (version > highest)
     throw new StorageError("newer", `got storage format ${version} from a newer release, want at most ${highest}`);

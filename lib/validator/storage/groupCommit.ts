@@ -18,14 +18,18 @@ const GROUP_MAX = 256;
 export type JobResult<T> = Result<T, StorageError>;
 
 export interface GroupCommit<Job, T> {
-  /** Rejects with the job's own error, or with `lost` after close. */
+  /**
+   * Queues a job, and resolves to its result once its transaction has committed. Rejects with the job's error, or with
+   * the StorageError `lost` after `close`.
+   */
   submit(job: Job): Promise<T>;
   close(): void;
 }
 
 /**
- * @param commit runs all jobs in one transaction and returns a result for each. It rejects if the whole transaction
- * fails.
+ * Creates a queue that commits its jobs (writes) in groups, one transaction at a time.
+ * @param commit runs a group of jobs in one transaction and returns a result for each. It rejects if the whole
+ *   transaction fails.
  */
 export function createGroupCommit<Job, T>(
   commit: (jobs: readonly Job[]) => Promise<readonly JobResult<T>[]>,
@@ -83,7 +87,10 @@ export function createGroupCommit<Job, T>(
   };
 }
 
-/** Runs `act` on each job. A StorageError is the result of that job alone; any other error fails the group. */
+/**
+ * Runs `act` on each job, and returns one result per job. If `act` throws a StorageError, only that job fails. Any
+ * other error is rethrown, and so fails the whole group.
+ */
 export function settleEach<Job, T>(jobs: readonly Job[], act: (job: Job) => T): JobResult<T>[] {
   return jobs.map((job) => {
     try {

@@ -68,7 +68,8 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
   }
 
   /**
-   * Starts a load. If the load fails, the look-ups that wait for it get its error, and the next look-up loads again.
+   * Starts `task`, which loads or repairs the index, and makes look-ups wait for it. If the task fails, the waiting
+   * look-ups get its error, and the next look-up loads the index again.
    */
   function begin(task: () => Promise<void>): Promise<void> {
     const begun = serially(task);
@@ -116,7 +117,8 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
     dropBelow(logIndex) {
       const isRunGone = Math.floor(logIndex / shape.runIds) > Math.floor(index.from / shape.runIds);
       forgetBelow(index, logIndex);
-      // If this deletion fails or a crash undoes it, the next call of `dropRunsBelow` deletes the leftover runs too.
+      // Delete the pruned runs from disk. A failure is ignored: if this deletion fails or a crash undoes it, the next
+      // call of `dropRunsBelow` deletes the leftover runs too.
       if (isRunGone) serially(() => dropRunsBelow(engine, shape, logIndex)).catch(ignoreError);
     },
     async settled() {
@@ -149,7 +151,7 @@ interface Placed extends TxPlace {
   readonly first: number;
 }
 
-/** Returns the log position at which the next run begins. */
+/** Returns the log position at which the next run (a hash table on disk) will begin, after all existing runs. */
 function covered({ runs, shape, from }: Index): number {
   const last = runs.at(-1);
   return last === undefined ? from - (from % shape.runIds) : endOf(shape, last);

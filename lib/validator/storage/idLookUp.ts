@@ -74,8 +74,8 @@ export async function confirm(
     if (damaged !== undefined) return damaged;
   }
   if (lost.length === 0) return undefined;
-  // The index pointed to positions at which no ID is stored. That is an error, unless those positions were pruned
-  // during the look-up.
+  // `lost` holds the log positions that the index pointed to, but at which no ID is stored. Such a position is an
+  // error, unless it was pruned during the look-up.
   const { logIndex } = await engine.read(["marks"], readKept);
   const position = lost.find((at) => at >= logIndex);
   if (position !== undefined) throw new StorageError("failed", `got no id at log position ${position}, want one`);

@@ -11,8 +11,8 @@ import { type Identity, StorageError } from "./store";
 
 export interface Schema extends DBSchema, Record<TableName, { key: string; value: Bytes }> {
   /**
-   * The identity, and the hash of it that was written when the store was created (birth.ts). The identity is stored as
-   * an object, because a CryptoKey can be cloned but not serialized.
+   * The record `identity` holds the node's keys and role. It is stored as an object, because a CryptoKey can be cloned
+   * but not serialized. The record `born` holds the identity's hash, written when the store was created (birth.ts).
    */
   seat: { key: "identity" | "born"; value: Identity | Bytes };
 }
@@ -76,9 +76,9 @@ export function createIndexedDbEngine(database: IDBPDatabase<Schema>): IndexedDb
         await finish(transaction, changes, fresh);
         return { seen: await record };
       } catch (error) {
-        // Return undefined if a key of `fresh` already existed (`ConstraintError`). Treat an unexplained abort
-        // (`AbortError`) the same way, because Chromium does not always say why it aborted a transaction during its
-        // commit.
+        // Return undefined, meaning that nothing was written, if a key of `fresh` already existed (`ConstraintError`).
+        // An `AbortError` may have the same cause, because Chromium does not always say why it aborted a transaction
+        // during its commit.
         if (lost === undefined && error instanceof DOMException && UNDONE.includes(error.name)) return undefined;
         throw explain(error);
       }
@@ -116,7 +116,9 @@ const readerOf = (transaction: Reading): Reader => ({
   },
 });
 
-/** Runs `body`, makes its changes and awaits the commit. If anything fails, the transaction is aborted. */
+/**
+ * Runs `body`, applies the changes that it returns, and awaits the commit. If anything fails, aborts the transaction.
+ */
 async function carryOut<T>(
   transaction: Writing,
   body: () => Promise<{ readonly changes: readonly Change[]; readonly value: T }>,
@@ -133,8 +135,8 @@ async function carryOut<T>(
 }
 
 /**
- * Applies the changes and commits.
- * @param fresh records whose keys must not exist yet
+ * Inserts the `fresh` records, applies the changes, and commits.
+ * @param fresh records to insert. If one of their keys already exists, the whole transaction fails.
  */
 async function finish(transaction: Writing, changes: readonly Change[], fresh: readonly Put[] = []): Promise<void> {
   const errors: unknown[] = [];
@@ -164,14 +166,14 @@ function abort(transaction: Writing): void {
   try {
     transaction.abort();
   } catch {
-    // The transaction has already ended.
+    // `abort` throws if the transaction has already ended, and then there is nothing to abort.
   }
 }
 
 const UNDONE: readonly string[] = ["ConstraintError", "AbortError"];
 const TELLING: readonly string[] = ["QuotaExceededError", "ConstraintError"];
 const isTelling = (error: unknown): boolean => error instanceof DOMException && TELLING.includes(error.name);
-// IndexedDB throws on an empty range, so callers check for one first.
+// `IDBKeyRange.bound` throws on an empty range, so check `isEmpty` before calling `bound`.
 const isEmpty = ({ from, until }: KeyRange): boolean => from >= until;
 const bound = ({ from, until }: KeyRange): IDBKeyRange => IDBKeyRange.bound(from, until, false, true);
 

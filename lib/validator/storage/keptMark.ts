@@ -16,7 +16,7 @@ export const readKept = async (reader: Reader): Promise<Kept> =>
 /** A block that changes the validator set. The block, its body and its ID record are never pruned. */
 export interface SetChange {
   readonly height: Height;
-  /** The key of the block's ID record, or null if the block is damaged. */
+  /** The log position of the block's first ID, which is the key of its ID record. Null if the block is damaged. */
   readonly logIndex: number | null;
 }
 

@@ -1,4 +1,7 @@
-/** Safari creates CryptoKeys in private windows and in Lockdown Mode, but refuses to store them. */
+/**
+ * Detects a browser that cannot store a signing key as a CryptoKey. In private windows and in Lockdown Mode, Safari
+ * creates CryptoKeys but refuses to store them.
+ */
 import { StorageError } from "./store";
 
 /** True if creating a seat failed because the browser refused to store its CryptoKey. A raw key can still be stored. */

@@ -7,7 +7,7 @@ import { type Certificate, certificateKey } from "@/lib/protocol/chain/certifica
 import type { BlockId, Height, Seat } from "@/lib/protocol/chain/ids";
 import type { Slot } from "@/lib/protocol/chain/votes";
 
-/** From `from` up to, not including, `until`. */
+/** The keys from `from` (inclusive) to `until` (exclusive). */
 export interface KeyRange {
   readonly from: string;
   readonly until: string;

@@ -14,9 +14,9 @@ export const withSkipped = (missing: Span | null, tipHeight: Height, until: Heig
 });
 
 /**
- * Returns the span of heights that is still missing once all blocks in the span `whole` are backfilled. The missing
- * span shrinks only from its upper end: [10, 50) without [30, 50) is [10, 30). If more blocks were skipped during the
- * backfill, `whole` does not reach the upper end, and the missing span stays as it is.
+ * Returns what is left of the span `missing` once all blocks in the span `whole` are backfilled. The missing span
+ * shrinks only from its upper end: [10, 50) without [30, 50) is [10, 30). If the node skipped more blocks during the
+ * backfill, `missing` has grown beyond the end of `whole`, and is returned unchanged.
  */
 export function withoutWhole(missing: Span | null, whole: Span | null): Span | null {
   if (missing === null || whole === null || whole.until < missing.until) return missing;

@@ -26,7 +26,10 @@ export interface Submitted {
    * version 3 the log is not searched, so every value is null.
    */
   readonly places: ReadonlyMap<TxId, TxPlace | null>;
-  /** The genesis, which defines the deduplication window. Null if none of the submissions can be in the log. */
+  /**
+   * The genesis, which defines the deduplication window. It is read only if a submission was found in the log, or may
+   * become final in this database transaction. Otherwise it is null.
+   */
   readonly signedGenesis: SignedGenesis | null;
 }
 
@@ -34,13 +37,13 @@ export interface PoolWrites {
   /** Adds entries to the pool, except those that are already in it or are final within the deduplication window. */
   keep(entries: readonly PoolEntry[], tip: Header | undefined): void;
   /**
-   * Removes the transactions in `part`, which have become final, from the pool. Also notes their log positions, which
-   * begin at `first`, so that `keep` does not add them again.
+   * Removes newly final transactions from the pool. `part` holds their IDs, which begin at log position `first`. Also
+   * remembers those positions, so that a later call of `keep` does not put the transactions back into the pool.
    */
   settle(first: number, part: LogPart): void;
   drop(ids: Iterable<TxId>): void;
   clear(): void;
-  /** Returns the writes of the new records. Call this once, after the last batch. */
+  /** Returns the changes that store the added entries in new pool records. Call this once, after the last batch. */
   puts(): readonly Change[];
   /** Returns the changes that take the removed entries out of their stored records. An emptied record is deleted. */
   removals(reader: Reader): Promise<readonly Change[]>;

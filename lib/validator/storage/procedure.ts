@@ -1,6 +1,7 @@
 /**
- * Sequences of store calls that the runtime and the simulator share. The runtime's store returns promises, but the
- * simulator's store returns values, because simulated time is virtual. A procedure is a generator that works with both.
+ * A procedure is a sequence of store calls that both the runtime and the simulator can run. The runtime's store returns
+ * promises, but the simulator's store returns plain values, because simulated time is virtual. A procedure is written
+ * as a generator, so that the same code works with both stores.
  */
 import type { Store } from "./store";
 

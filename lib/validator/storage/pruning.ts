@@ -18,11 +18,17 @@ import { StorageError } from "./store";
 const STEP_BLOCKS_MAX = 128;
 /** A pruning step also ends once the block bodies that it drops reach this size. */
 const STEP_BYTES = 2 * 2 ** 20;
-/** The Merkle tree is stored in tiles of 8 levels each. The largest log, of 2⁵³ entries, needs 7 tiers of tiles. */
+/**
+ * The number of tiers of tiles in the largest log, which has 2⁵³ entries. A tile is a stored piece of the log's Merkle
+ * tree and spans 8 levels. The tiles that span the same levels form a tier.
+ */
 const TIERS = 7;
 
 export interface Pruner {
-  /** See `WriteBatch.pruneBefore`. After a storage error, pruning continues at the next request. */
+  /**
+   * Starts pruning the history before `height` in the background (see `WriteBatch.pruneBefore`). After a storage error,
+   * pruning stops, and continues at the next request.
+   */
   request(height: Height): void;
   /** Resolves when no pruning is under way. */
   settled(): Promise<void>;

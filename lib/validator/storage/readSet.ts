@@ -43,8 +43,8 @@ export interface ReadSet {
    */
   readonly setChanges: readonly SetChange[];
   /**
-   * The changes that repair the records `promised` and `revival` if they are damaged (see `readMends`). Empty unless a
-   * batch sets `forgot`, the flag that says the store may lack some of the validator's votes.
+   * The changes that repair the records `promised` and `revival` if they are damaged ({@link readMends} describes
+   * both). Empty unless a batch sets `forgot`, the flag that says the store may lack some of the validator's votes.
    */
   readonly mends: readonly Change[];
 }
@@ -75,8 +75,9 @@ export async function readPromise(reader: Reader): Promise<number | "damaged"> {
 }
 
 /**
- * Reads the network ID of the genesis that this validator acknowledged in its latest attempt at founding the table.
- * Returns null if the ID is unknown, in which case the validator acknowledges no further genesis in that attempt.
+ * Reads the network ID of the genesis that this validator last acknowledged while the table was being founded, with the
+ * number of that attempt. Returns null if the record is missing or damaged. The validator then acknowledges no further
+ * genesis in that attempt, because it cannot tell whether the genesis is the same one.
  */
 export async function readPromisedNetwork(reader: Reader): Promise<PromisedNetwork | null> {
   const key = "promisedNetwork";
@@ -161,9 +162,12 @@ export async function loadReadSet(
 }
 
 /**
- * P17: returns the changes that repair two records, if they are damaged: `revival` is removed, and `promised` is
- * overwritten with {@link DAMAGED_PROMISE}. Without this repair, the validator would find the damage at every start,
- * and go through recovery each time. The loss is still on record, because the same write sets the flag `forgot`.
+ * P17: returns the changes that repair two records, if they are damaged:
+ * - `revival`, the record of a stuck table's restart, is removed.
+ * - `promised`, the highest attempt at a genesis that this validator has acknowledged, becomes {@link DAMAGED_PROMISE}.
+ *
+ * Without this repair, the validator would find the damage at every start, and go through recovery each time. The
+ * repair does not hide the loss, because the same write sets `forgot`, the flag that says votes may be missing.
  */
 async function readMends(reader: Reader): Promise<Change[]> {
   const revival = open("marks", "revival", revivalRecord, await reader.get("marks", "revival"));

@@ -26,5 +26,8 @@ export function* readableBlocks(
 export const readable = (...args: Parameters<typeof readableBlocks>): Promise<readonly FinalBlock[]> =>
   runAsync(readableBlocks(...args));
 
-/** True if one record cannot be read, although the store still works. Use it only for reads that no vote depends on. */
+/**
+ * True if the error may mean only that one record cannot be read, while the store still works. A caller may then go on
+ * without the record, but only if no vote depends on it.
+ */
 export const isUnreadable = (error: unknown): boolean => error instanceof StorageError && error.code === "failed";

@@ -90,9 +90,8 @@ async function keptAnew(reader: Reader): Promise<Put | undefined> {
 }
 
 /**
- * Walks back from log position `until` for as long as IDs are stored without a gap, and returns the position reached. A
- * store can have IDs that are older than its first block. It needs them, because the deduplication window may reach
- * back that far.
+ * Returns the log position from which IDs are stored without a gap up to position `until`. A store can have IDs that
+ * are older than its first block, because the deduplication window may reach back that far.
  */
 async function firstLogged(reader: Reader, until: number): Promise<number> {
   for (let at = until; ; ) {
@@ -118,8 +117,9 @@ async function idsAnew(reader: Reader, key: string): Promise<Put | undefined> {
   const networkId = networkIdOf(signedGenesis.genesis);
   const [next] = await reader.entries("ids", onwards(first + 1), 1);
   let from = await heightOfPosition(reader, first, tip.header.height);
-  // An ID record normally ends where the next one begins. The exception is a block that survived pruning only because
-  // it changes the validator set. The blocks after it are gone, so its record ends where the block ends.
+  // An ID record normally ends where the next one begins. The exception is the record of a block that survived pruning
+  // only because it changes the validator set. The blocks after it are gone, so that record ends with the block's last
+  // ID.
   const alone = from < (await readKept(reader)).height ? await lastBlockIn(reader, below(from + 1)) : undefined;
   const until = alone?.header.logSize ?? (next === undefined ? tip.header.logSize : numberOf(next.key));
   const filled: Filled[] = [];
@@ -135,7 +135,7 @@ async function idsAnew(reader: Reader, key: string): Promise<Put | undefined> {
       if (header.logSize <= at) continue;
       const begin = header.logSize - header.txCount;
       const pieces = await reader.entries("bodies", within(blockKey(header.height, blockId)));
-      // Give up if an earlier block is not backfilled yet, or if this block's body was pruned.
+      // The record cannot be rebuilt if an earlier block is not backfilled yet, or if this block's body was pruned.
       if (begin > at || pieces.length === 0) return undefined;
       const own = txIdsOf(networkId, openBody(pieces)).slice(at - begin, until - begin);
       filled.push({ height: header.height, count: own.length });

@@ -168,9 +168,9 @@ export function open<T>(
 }
 
 /**
- * Like {@link open}, but throws if the record is damaged. Use it where the caller cannot go on without the record.
- * There are two such cases. If no vote depends on the record, only this one read fails. If the validator must not run
- * without the record, the error keeps the store from opening.
+ * Like {@link open}, but throws if the record is damaged. Use it for two kinds of record:
+ * - A record that no vote depends on. The error fails only the read that needs the record.
+ * - A record without which the validator must not run. The error keeps the store from opening.
  * @throws StorageError `failed`
  */
 export function openWhole<T>(
@@ -207,7 +207,7 @@ export const putBody = (height: Height, blockId: BlockId, body: readonly Transac
 export const bodyBytes = (pieceKeys: readonly string[]): number =>
   pieceKeys.reduce((sum, key) => sum + numberOf(key.slice(key.lastIndexOf("/") + 1)), -BODY_COUNT_BYTES);
 
-/** A body begins with the number of its transactions. */
+/** The size in bytes of the transaction count with which an encoded body begins. */
 const BODY_COUNT_BYTES = 4;
 
 /**

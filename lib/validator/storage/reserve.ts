@@ -22,9 +22,9 @@ const PAUSE_MS = 4_000;
 const QUOTA_FRACTION = 0.05;
 const KEY = "reserve";
 /**
- * Matches a key whose presence shows that the whole reserve was written. Such a key is `reserve/a/0`, the filler record
- * that is written last, or `reserve/a`, the single record that earlier software releases wrote. A reserve may also use
- * the prefix `reserve/b` instead of `reserve/a`.
+ * Matches the keys that show that a reserve was written completely. A reserve is stored under the key prefix
+ * `reserve/a` or `reserve/b`, and its filler record `<prefix>/0` is written last. The bare prefix matches too, because
+ * earlier software releases wrote the whole reserve as one record under that key.
  */
 const WHOLE = /^reserve\/[ab](\/0)?$/;
 /** The key range of all filler records. */
@@ -87,9 +87,9 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
       await change({ type: "remove", table: "marks", range: within(side) });
       throw error;
     }
-    // Delete the old reserve. A reserve is written under one of two key prefixes, `reserve/a` or `reserve/b`, and
-    // `side` is the new reserve's prefix. After two interrupted attempts, `old` has keys under both prefixes. Keep the
-    // keys under `side`, because the new pieces have overwritten those records.
+    // Delete the old reserve, but not the keys under `side`, the prefix of the reserve that was just written. `old` has
+    // such keys if two interrupted attempts left records under both prefixes, `reserve/a` and `reserve/b`. Those
+    // records have now been overwritten, and belong to the new reserve.
     const replaced = old.filter((key) => !key.startsWith(side));
     await change(...replaced.map((key): Change => ({ type: "remove", table: "marks", range: only(key) })));
   }

@@ -72,8 +72,9 @@ async function idsOf(
 const remove = (table: TableName, key: string): Change => ({ type: "remove", table, range: only(key) });
 
 /**
- * Returns the ID record with corrected heights, or nothing if its heights already agree with these blocks. The heights
- * can be wrong, because a peer reported them and they could not be verified until the blocks arrived.
+ * Corrects the block heights that an ID record lists for its IDs, and returns the corrected record. Returns an empty
+ * list if the heights already agree with these blocks. The heights can be wrong, because until the blocks arrived they
+ * were as a peer reported them, and unverified.
  */
 function withHeights({ first, record }: Placed, blocks: readonly FinalBlock[]): Placed[] {
   const filled: Filled[] = [];

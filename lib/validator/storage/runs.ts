@@ -99,7 +99,7 @@ function wordAt(id: TxId, from: number): number {
   return word;
 }
 
-/** The finalizer of MurmurHash3. */
+/** Mixes the bits of a 32-bit word. This is the last step of MurmurHash3 (`fmix32`). */
 function scramble(word: number): number {
   let hash = Math.imul(word ^ (word >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
@@ -137,8 +137,9 @@ export function spotsIn(bucket: Bucket, [a, b]: Key, runFirst: number): Spot[] {
   const spots: Spot[] = [];
   for (let at = 0; at < bucket.length; at += ENTRY_WORDS)
     if (bucket[at] === a && bucket[at + 1] === b) {
-      // The entry has only the low 32 bits of `first`, so compute how far `first` is from `runFirst`. The distance can
-      // be negative, because the record that holds the ID may begin shortly before the run does.
+      // An entry stores only the low 32 bits of `Spot.first`. To restore the whole number, take the difference from
+      // `runFirst` as a signed 32-bit integer, and add it to `runFirst`. The difference can be negative, because the
+      // record that holds the ID may begin shortly before the run does.
       const distance = ((bucket[at + 2] as number) - (runFirst % 2 ** 32)) | 0;
       spots.push({ first: runFirst + distance, offset: bucket[at + 3] as number });
     }

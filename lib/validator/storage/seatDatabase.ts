@@ -24,7 +24,7 @@ export type Upgrade = IDBPTransaction<Schema, StoreNames<Schema>[], "versionchan
 const VERSION = 1;
 
 /**
- * Opens the database, and returns it with an engine on it.
+ * Opens a seat's IndexedDB database. Returns the connection, and an engine (engine.ts) that uses that connection.
  * @param whenNew called if the database does not exist yet. It must initialize the database or abort the upgrade.
  * @throws StorageError `lost` if `whenNew` aborted, `newer` if the database's IndexedDB version is above
  *   {@link VERSION}, or `blocked`, `quota`, `failed`.

@@ -88,7 +88,8 @@ export function readSeatName(name: string): SeatName | null {
 
 /**
  * P32: retires a seat that has passed to another validator. Replaces its signing key with a random key, and turns its
- * store into an observer's store. The VRF secret stays, because the ID index is keyed with it.
+ * store into an observer's store. The VRF secret stays, because the stored index of transaction IDs uses that secret to
+ * hash the IDs (runs.ts).
  */
 export async function retireSeat(name: string): Promise<void> {
   const { database } = await connect(name, {}, (_, upgrade) => upgrade.abort());
@@ -115,8 +116,8 @@ export async function retireSeat(name: string): Promise<void> {
 export async function deleteSeat(name: string): Promise<void> {
   let timeout: ReturnType<typeof setTimeout> | undefined;
   await new Promise<void>((resolve, reject) => {
-    // Wait before failing, because `blocked` also fires for a tab that is already closing its connection. A connection
-    // stays open until its last transaction is done.
+    // IndexedDB calls `blocked` if another connection is still open. Do not fail at once: the other tab may already
+    // have closed its connection, which then stays open only until its last transaction is done.
     const blocked = (): void => {
       const refuse = (): void => reject(new StorageError("blocked", `another tab keeps ${name} open`));
       timeout = setTimeout(refuse, TIMEOUT_MS);
@@ -146,8 +147,8 @@ function fill(
   try {
     const writes: Promise<unknown>[] = [seat.put(identity, "identity"), seat.put(birthMark(identity), "born")];
     for (const { table, key, value } of FIRST_MARKS) writes.push(upgrade.objectStore(table).put(value, key));
-    // Only record the cause here. A failed write also fails the request that opens the database, and the caller awaits
-    // that request.
+    // If a write fails, only pass its error to `onRefused`. There is no need to throw, because a failed write also
+    // fails the request that opens the database, and the caller awaits that request.
     for (const write of writes) write.catch(onRefused);
   } catch (cause) {
     // `put` throws if a value cannot be cloned (https://w3c.github.io/IndexedDB/#clone).

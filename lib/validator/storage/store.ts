@@ -85,9 +85,9 @@ export interface Store {
   /** Returns the span of heights that contains all skipped blocks that are still missing, or null if there are none. */
   missing(): Promise<Span | null>;
   /**
-   * Backfills consecutive blocks that were skipped, except those that were pruned in the meantime.
-   * @param whole a span of heights in which no block is missing after this write, or null. It is used to shrink the
-   *   span that `missing` returns.
+   * Backfills consecutive blocks that the node skipped. A block whose height has been pruned since is left out.
+   * @param whole a span of heights that has all of its blocks after this write, or null. The store uses it to shrink
+   *   the span that `missing()` returns.
    */
   fill(blocks: readonly FinalBlock[], whole: Span | null): Promise<void>;
   /**

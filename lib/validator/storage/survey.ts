@@ -20,8 +20,8 @@ export interface SeatSurvey extends Pick<Identity, "purpose" | "createdAtMs"> {
   /** The table's name and network ID, or null until the store has the genesis. */
   readonly table: { readonly name: string; readonly networkId: string } | null;
   /**
-   * The rights that the key has. They cannot be derived from `purpose`, because a tab creates the key, and fixes its
-   * `purpose`, before the tab knows whether a seat is free.
+   * What the stored signing key is entitled to. This cannot be derived from `Identity.purpose`, because a tab creates
+   * the key, and fixes its purpose, before the tab knows whether a seat is free.
    * - `seat`: the key has or had a seat, or the store cannot rule that out.
    * - `lobby`: the key has acknowledged no genesis, so it has no seat at a table that has started (P25).
    * - `access`: the table lists the key as a reader or submitter (P42).
@@ -48,9 +48,10 @@ export const surveySeat = ({ name, signingKey }: SeatName, journal: JournalConte
 const NO_PROMISE = -1;
 
 /**
- * Determines what rights the key has ({@link SeatSurvey.holds}). The journal is searched only for submitted
- * transactions. The other records that matter here are always written directly to the database: the genesis, the
- * validator sets, and the latest attempt at a genesis that the validator has acknowledged.
+ * Determines what rights the key has ({@link SeatSurvey.holds}). Of the records that decide this, only submitted
+ * transactions are also searched for in the journal, because one of them may give the key a seat. The others never go
+ * through the journal: the genesis, the validator sets, and the latest attempt at a genesis that the validator has
+ * acknowledged.
  */
 async function holdingOf(
   key: PublicKey,

@@ -109,7 +109,10 @@ export const copyTables = (tables: MemoryTables): MemoryTables => ({
   evidence: new Map(tables.evidence),
 });
 
-/** @throws StorageError `conflict` or `failed`, with nothing changed. */
+/**
+ * Applies the batch to the in-memory store, as one transaction.
+ * @throws StorageError `conflict` or `failed`, in which case nothing has changed
+ */
 export const writeTo = (tables: MemoryTables, batch: WriteBatch): WriteResult => applyBatch(actOn(tables), batch);
 
 /**
@@ -216,7 +219,10 @@ export function restoreIn(tables: MemoryTables, block: FinalBlock): void {
 
 const changesSet = ({ sets }: MemoryTables, height: Height): boolean => sets.some(({ from }) => from === height + 1);
 
-/** Drops the history before `kept`, the new start of the stored history. That start may lie beyond the tip. */
+/**
+ * Drops the history before `kept`, the new start of the stored history. If the node jumps ahead to a recent final block
+ * (an anchor), that start may lie beyond the tip.
+ */
 function keepFrom(tables: MemoryTables, kept: Kept): void {
   const { blocks, ids, heights, places, tiles } = tables;
   for (let height = tables.kept.height; height < kept.height && height <= blocks.length; height++)

@@ -22,7 +22,7 @@ export interface Committed {
   readonly responses: readonly JobResult<WriteResult>[];
 }
 
-/** The state that this store has in memory, without reading the database. */
+/** What the store remembers in memory. The fast path uses these values instead of reading them from the database. */
 export interface Known {
   readonly tip: TipMark | null;
   /** The vote floor, below which nothing is signed. Another tab may have raised the stored floor further. */

@@ -98,7 +98,10 @@ async function openFile(folder: FileSystemDirectoryHandle, name: string): Promis
   }
 }
 
-/** @throws StorageError `blocked` if another worker keeps the file open */
+/**
+ * Runs `act`, an operation on the file `name`. While the file is open elsewhere, retries for up to {@link WAIT_MS}.
+ * @throws StorageError `blocked` if another worker keeps the file open
+ */
 async function untilFree<T>(name: string, act: () => Promise<T>): Promise<T> {
   for (const endMs = performance.now() + WAIT_MS; ; ) {
     try {

@@ -86,8 +86,8 @@ export function continueJournal(
   newest: Pick<JournalRecord, "number" | "file">,
 ): Journal {
   let last = newest.number;
-  // Start in the file that does not hold the record `newest`, so that this record survives for now. Recovery looks for
-  // gaps in the record numbers, and needs a record to count from.
+  // Start writing in the other file, so that the record `newest` is not overwritten yet. Recovery detects lost records
+  // by gaps in the record numbers, so it needs at least one record to count from.
   let current = 1 - newest.file;
   let at = 0;
   return {

@@ -72,7 +72,10 @@ interface State {
   error: StorageError | null;
 }
 
-/** @throws StorageError as the database does, or `quota` */
+/**
+ * Replays the journal files into the database, and returns an engine that puts the journal in front of that database.
+ * @throws StorageError `quota`, or any error of the database
+ */
 export async function openJournaled(database: Closable, files: JournalFiles): Promise<Engine> {
   const { journal, mark } = await recover(database, files);
   const state: State = {
@@ -95,10 +98,14 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
     journal.close();
   });
 
-  /** Moves the pending changes to the database, and reschedules itself until no more changes arrive. */
+  /**
+   * Starts moving the journal's pending changes to the database, and sets the timer for the next move. The timer stops
+   * once a call finds no pending changes.
+   */
   function tidy(): void {
     clearTimeout(timer);
-    // An error is ignored here, because the next write reports it.
+    // No caller waits for this move, so its error is ignored here. If the disk was full, the next write to the journal
+    // retries the move. If the move failed for another reason, every later read and write rejects.
     settleOrRest(state).catch(() => undefined);
     timer = undefined;
     moveBytes = drawMoveBytes();
@@ -107,9 +114,9 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
 
   function wait(left = BUSY_WAITS): void {
     const busyFrom = journal.last() + BUSY_RECORDS;
-    // The last wait has a random length, so that the validators move their changes to their databases at different
-    // times. All validators start this timer at the same block. If they all wrote to their databases at once, no quorum
-    // could vote until those writes had finished.
+    // A busy journal postpones its move for up to `BUSY_WAITS` periods, and the last period has a random length. All
+    // validators start this timer at the same block, so with a fixed length they would all write to their databases at
+    // once. No quorum could vote until those writes had finished.
     const delayMs = left > 1 ? MOVE_AFTER_MS : MOVE_AFTER_MS * Math.random();
     timer = setTimeout(() => (left > 1 && journal.last() >= busyFrom ? wait(left - 1) : tidy()), delayMs);
   }
@@ -146,7 +153,10 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
   };
 }
 
-/** Returns a function that overlays a database reader with the cache and with the changes that have not moved yet. */
+/**
+ * Returns a function that wraps a database reader, so that reads also see what is in memory: the cached records, and
+ * the journal's changes that are not in the database yet.
+ */
 function layers({ known, moving, fresh }: State): (database: Reader) => Reader {
   return (database) => fresh.over(moving?.over(known.over(database)) ?? known.over(database));
 }
@@ -179,7 +189,8 @@ const goAhead = (state: State): Promise<void> =>
  */
 async function settleOrRest(state: State): Promise<void> {
   if (!state.fresh.isEmpty() || state.moving !== null || !state.isAhead) return settle(state);
-  // Clear `isAhead` before the database write, so that any new write first calls `goAhead` and sets `ahead` again.
+  // Clear `isAhead` before the database write that clears `mark.ahead`. A write that arrives in the meantime then calls
+  // `goAhead`, which sets `mark.ahead` again before the new changes are appended to the journal.
   state.isAhead = false;
   await state.inTurn(() => give(state, [], { ahead: false }));
 }
@@ -277,7 +288,8 @@ function createScopes(): InScope {
   const last = new Map<TableName, Promise<unknown>>();
   return (tables, task) => {
     const done = Promise.all(tables.map((table) => last.get(table))).then(task);
-    // Later tasks wait for a promise that never rejects. Otherwise they would never start after a failed task.
+    // Later tasks wait for `ended`, which resolves even if this task fails. If they waited for `done`, one failed task
+    // would keep them all from starting.
     const ended = done.catch(() => undefined);
     for (const table of tables) last.set(table, ended);
     return done;
@@ -330,9 +342,9 @@ function missingFrom(
   records: readonly JournalRecord[],
 ): { readonly changes: readonly Change[]; readonly forgot: boolean } {
   const changes = records.filter(({ number }) => number > mark.applied).flatMap((record) => record.changes);
-  // If the database no longer matches `mark`, the validator has run on the database without the journal. After such a
-  // run, the validator votes only at heights above all those in the journal (P17), so the journal's votes are not
-  // needed. Replay only the submitted transactions.
+  // If the database no longer matches `mark`, the validator has since been started without its journal. It then knew
+  // that votes might be missing, and so votes only above every height in the journal (P17). The journal's votes are
+  // therefore not needed, and only the submitted transactions are replayed.
   if (!isUntouched(told, mark)) return { changes: changes.filter(isSubmission), forgot: told.forgot };
   // A gap in the record numbers means that a record was lost. A number that occurs twice is harmless: version 1.0.0 of
   // this software could leave an empty record behind and then reuse its number.

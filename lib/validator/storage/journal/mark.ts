@@ -52,14 +52,14 @@ export async function readTold(reader: Reader): Promise<Told> {
 }
 
 /**
- * True if the database is still in the state that `mark` describes. A validator that runs without the journal does not
- * update `mark`. So if such a validator has appended a block, or has cleared the flag `forgot` to resume voting, the
- * result is false.
+ * True if the database's tip and its flag `forgot` still match `mark`. They stop matching if a validator opens the
+ * database without the journal, and then appends a block or clears the flag to resume voting. Such a validator does not
+ * update `mark`.
  */
 export const isUntouched = ({ forgot, tip }: Told, mark: JournalMark): boolean =>
   forgot === isSaidForgotten(mark) && tip === mark.tip;
 
-/** Returns the mark as it will be once these changes are applied to the database. */
+/** Returns `mark` with its fields `forgot` and `tip` updated to match the database after these changes. */
 export function markAfter(mark: JournalMark, changes: readonly Change[]): JournalMark {
   let { forgot, tip } = mark;
   for (const change of changes) {
