@@ -38,9 +38,11 @@ export interface Source {
    * time, so a peer gains nothing by reconnecting.
    */
   askedAtMs: number;
-  /** True if the peer's last response did not help, or never came. */
+  /** True if the peer's last response lacked the needed header, or never came. */
   hasFailed: boolean;
-  /** How long the peer's last response with a full page took; 0 before the first one. */
+  /**
+   * The duration of the peer's last response that had the maximum number of headers; 0 before the first such response.
+   */
   pageMs: number;
 }
 
@@ -106,8 +108,8 @@ export function extendAncestry(ancestry: Ancestry, headers: readonly Header[]): 
 
 /**
  * Returns the peer to ask for headers now, if any. The peers take turns. If a response is late, the node asks the next
- * peer too, so a faulty peer cannot stall the download. Before each honest response, a faulty peer can add only a short
- * delay: about a second, or twice the time that a page of headers takes.
+ * peer too, so a faulty peer cannot stall the download. A faulty peer can only delay each request to an honest peer: by
+ * about a second, or by twice the time that the honest peer needs for one response of the maximum size.
  * @param peers the peers that may be asked; all others are forgotten
  */
 export function nextSource(

@@ -14,8 +14,8 @@ export interface Anchoring {
   readonly prunedBelow: Map<PeerId, Height>;
   readonly turns: Map<PeerId, Turn>;
   /**
-   * The running trial, if any. A trial is a last chance for ordinary block sync before the node skips ahead to an
-   * anchor, which discards its history. The node skips only if sync makes too little progress during the trial.
+   * The running trial, if any. A trial is a last chance for ordinary block sync before the node discards its history
+   * and skips ahead to an anchor. The node skips only if sync makes too little progress during the trial.
    */
   trial: Trial | null;
 }
@@ -37,7 +37,10 @@ interface Trial {
 }
 
 interface Turn {
-  /** When the peer may be asked. The peer that has waited longest goes first, so reconnecting gains a peer nothing. */
+  /**
+   * The time from which the peer may be asked for an anchor. The peer with the earliest time is asked first. A new peer
+   * starts with the current time, so a peer gains nothing by reconnecting.
+   */
   readonly dueMs: number;
   readonly timeoutMs: number;
 }
@@ -50,7 +53,7 @@ interface Position {
 /** Bounds of the time that a peer has for one response. The time doubles after each timeout of that peer. */
 const TIMEOUT_MIN_MS = 5_000;
 const TIMEOUT_MAX_MS = 80_000;
-/** The minimum time between two turns of one peer. */
+/** The minimum time from the end of one anchor request to the next request to the same peer. */
 const PAUSE_MS = 5_000;
 
 export const createAnchoring = (): Anchoring => ({
@@ -59,7 +62,10 @@ export const createAnchoring = (): Anchoring => ({
   trial: null,
 });
 
-/** Returns the peer whose turn it is among `peers`, and the time that this peer has to respond. */
+/**
+ * Returns the peer to ask for an anchor next, with the timeout for its response. Returns null if none of `peers` may be
+ * asked yet.
+ */
 export function nextTurn(
   { turns }: Anchoring,
   peers: readonly PeerId[],
@@ -73,7 +79,10 @@ export function nextTurn(
   return waiting.filter(({ dueMs }) => dueMs <= nowMs).sort((a, b) => a.dueMs - b.dueMs)[0] ?? null;
 }
 
-/** Puts the peer at the end of the queue. */
+/**
+ * Ends an anchor request, and moves its peer to the end of the order in which peers are asked. If the peer was late,
+ * doubles its timeout.
+ */
 export function endTurn({ turns }: Anchoring, peer: PeerId, nowMs: number, wasLate: boolean): void {
   const turn = turns.get(peer);
   if (turn === undefined) return;
@@ -91,10 +100,9 @@ export const hasPruned = ({ prunedBelow }: Anchoring, peer: PeerId, height: Heig
   (prunedBelow.get(peer) ?? 0) > height;
 
 /**
- * If ordinary sync is working, cancels the planned skip to an anchor by ending the wait for it ({@link Trial}). Sync
- * counts as working if it has reached the anchor's height, or has delivered about as much as one full response holds.
- * Less progress does not count, because a faulty peer could otherwise hold the node back by serving one block at a
- * time.
+ * If ordinary sync is working, ends the running {@link Trial}, so that the node does not skip to an anchor. Sync counts
+ * as working if it has reached the anchor's height, or has delivered about as much as one response can hold. Less
+ * progress does not count, because a faulty peer could otherwise hold the node back by serving one block at a time.
  */
 export function noteProgress(anchoring: Anchoring, { height, logSize }: Position): void {
   const { trial } = anchoring;

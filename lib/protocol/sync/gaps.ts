@@ -1,6 +1,6 @@
 /**
- * P22: decides which blocks to request next: ranges of full blocks, or an outline if many blocks are missing. An
- * outline skips blocks: it has only their transaction IDs, and one last block in full.
+ * P22: decides which blocks to request next: ranges of blocks with their transactions, or an outline if many blocks are
+ * missing. An outline skips blocks: it has only their transaction IDs, and then one last block with its transactions.
  */
 import type { PeerId } from "@/lib/base/peer";
 import type { Height } from "@/lib/protocol/chain/ids";
@@ -27,7 +27,7 @@ export interface Arrived {
   readonly range: Range | Outline;
 }
 
-/** Limits on which blocks sync may skip, by downloading only their transaction IDs (an outline). */
+/** Limits which blocks sync may skip. To skip blocks, sync downloads only their transaction IDs (an outline). */
 export interface Reach {
   /**
    * The height of the checkpoint (a block that the node is configured to trust), or 0 if there is none. No outline
@@ -35,15 +35,16 @@ export interface Reach {
    */
   readonly landmark: Height;
   /**
-   * Blocks up to this height are requested in full, and never as an outline. Sync raises this height when a peer
-   * answers a request for an outline with full blocks. It is {@link IN_ORDER} if the node wants every block.
+   * Blocks up to this height are requested with their transactions, and never as an outline. Sync raises this height
+   * when it has asked a peer for an outline, and the peer has sent ordinary blocks instead. The value is
+   * {@link IN_ORDER} if the node wants every block.
    */
   wholeUntil: Height;
   /** A validator that lacks more blocks than this asks for an outline. Default: {@link FAR_BEHIND}. */
   farBehind?: number;
 }
 
-/** The value of `wholeUntil` that makes the validator fetch every block in full and in order. */
+/** The value of `wholeUntil` that makes the validator fetch every block with its transactions, and in order. */
 export const IN_ORDER = Number.MAX_SAFE_INTEGER;
 
 /**
@@ -52,8 +53,8 @@ export const IN_ORDER = Number.MAX_SAFE_INTEGER;
  */
 const RANGES_AHEAD_MAX = 6;
 /**
- * The number of full blocks that all parallel requests can cover together. A validator that is further behind than this
- * asks for an outline.
+ * The number of blocks that all parallel range requests can cover together. A validator that is further behind than
+ * this asks for an outline, which has only the blocks' transaction IDs.
  */
 export const FAR_BEHIND = (RANGES_AHEAD_MAX + 1) * RANGE_BLOCKS_MAX;
 
@@ -68,20 +69,20 @@ export interface Gap {
 export const countIn = (range: Range | Outline): number =>
   range.type === "range" ? range.blocks.length : range.last.header.height - range.from + 1;
 
-/** The full blocks that a range or an outline contains. */
+/** Returns the blocks that come with their transactions: all blocks of a range, or the last block of an outline. */
 export const blocksOf = (range: Range | Outline): readonly RangeBlock[] =>
   range.type === "range" ? range.blocks : [range.last];
 
 /**
- * The number of newest blocks that are fetched in full even by a node that skips the older ones with an outline. Users
- * are most likely to look at the newest blocks.
+ * The number of newest blocks that a node fetches with their transactions, even if it fetches only the transaction IDs
+ * of the older blocks (an outline). Users are most likely to look at the newest blocks.
  */
 const NEWEST_WHOLE = RANGE_BLOCKS_MAX;
 
 /**
- * Decides whether to skip the blocks after height `last` with an outline, which has only their transaction IDs. Returns
- * the heights to request, or an empty list if they were already requested. Returns null if the node should request full
- * blocks instead.
+ * Decides whether to skip the blocks after height `last`, by requesting only their transaction IDs (an outline).
+ * Returns the heights to request, or an empty list if they were already requested. Returns null if the node should
+ * request the blocks with their transactions instead.
  */
 export function outlineGaps(
   {
@@ -99,8 +100,9 @@ export function outlineGaps(
   const from = last + 1;
   const isLacked = lacked === from && highest > last;
   if ((highest - last <= farBehind && !isLacked) || last < wholeUntil) return null;
-  // An outline must end with a full block. If no peer can serve the next block (`isLacked`), the peers may have skipped
-  // blocks themselves, and may hold only their tip in full. So the requested outline must reach their tip.
+  // An outline's last block must come with its transactions. If no peer can serve the next block (`isLacked`), the
+  // peers may have skipped blocks themselves, and may have the transactions of only their newest block. So the
+  // requested outline must end at that block.
   const isToTip = isLacked || highest - last <= FAR_BEHIND;
   const end = isToTip ? Math.max(highest, last + OUTLINED_MIN) : highest - NEWEST_WHOLE;
   const until = landmark > last ? Math.min(landmark, end) : end;
@@ -111,7 +113,7 @@ export function outlineGaps(
   return isAsked ? [] : [{ from, count, least: isToTip ? OUTLINED_MIN : 1 }];
 }
 
-/** The smallest request, in blocks, to which a peer may respond with an outline instead of full blocks. */
+/** The smallest request, in blocks, to which a peer may respond with an outline (only the blocks' transaction IDs). */
 const OUTLINED_MIN = RANGE_BLOCKS_MAX + 1;
 
 export function gaps({ heads, requests, ranges }: Coverage, tipHeight: Height): Gap[] {

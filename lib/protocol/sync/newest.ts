@@ -11,7 +11,10 @@ import { ask, type Due, freePeers, type Sync } from "./sync";
 
 /** The number of newest blocks to request, which is as many as the UI shows in a wide browser window. */
 const NEWEST_MAX = 24;
-/** The minimum time between two requests. It doubles while no response can be verified. */
+/**
+ * The minimum time between two requests for the newest blocks. The time doubles with each request, until a response has
+ * been verified.
+ */
 const NEWEST_PAUSE_MS = 2_000;
 
 /**

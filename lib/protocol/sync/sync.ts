@@ -44,8 +44,8 @@ export interface Sync extends Reach, Coverage {
    */
   readonly empty: Map<PeerId, number>;
   /**
-   * A height whose full block no peer could serve, or 0. The blocks from this height on are requested as an outline,
-   * which has only the transaction IDs of the blocks that it skips.
+   * The height of a block that no peer could send with its transactions, or 0. The blocks from this height on are
+   * requested as an outline, which has only the transaction IDs of the blocks that it skips.
    */
   lacked: Height;
   /** The next block that this node needs, and when the node first noticed that a peer lacks it. See `noteLack`. */
@@ -68,7 +68,7 @@ export interface Sync extends Reach, Coverage {
   newest: Newest | null;
 }
 
-/** The last request for the newest blocks (newest.ts). */
+/** The state of the request for the chain's newest blocks, which a node that is far behind shows first (newest.ts). */
 export interface Newest {
   /** The first height of the last request. */
   readonly from: Height;
@@ -89,9 +89,9 @@ const TIMEOUT_MAX_MS = 80_000;
 /** The minimum wait before a second peer is asked for the blocks right after the tip. */
 const SECOND_ASKED_MIN_MS = 1_000;
 /**
- * The size, in blocks, of a backup request: one that goes to a second peer because the first peer is late. These sizes
- * apply if the second peer may be no quicker than the first. The request is kept small, because the first peer's
- * response may still be in transit. Successive backup requests double in size, from `first` up to `most`.
+ * The size, in blocks, of a backup request: one that goes to a second peer because the first peer is late. The first
+ * peer's response may still be in transit, so the backup request is kept this small unless the second peer is known to
+ * be quicker. Successive backup requests double in size, from `first` up to `most`.
  */
 const SAMPLE_BLOCKS = { first: 4, most: 64 };
 /**
@@ -145,10 +145,11 @@ export function noteHead(sync: Sync, peer: PeerId, height: Height): void {
 }
 
 /**
- * P34: adds `changes` to `goalAge`, the number of validator set changes since a certificate proved `goal` (the height
- * that sync aims for). After `changesMax` changes, that certificate is no longer trusted, because each of its signers
- * may be a former or a faulty validator. `goal` then falls back to the tip or the checkpoint, and `era` to the tip's
- * era, until a peer proves them again. Returns true if `goal` was lowered.
+ * P34: stops trusting `goal` (the height that sync aims for) once its certificate is too old. Adds `changes` to
+ * `goalAge`, the number of validator set changes since that certificate was verified. After `changesMax` changes, each
+ * of the certificate's signers may be a former or a faulty validator. `goal` then falls back to the tip or the
+ * checkpoint, and `era` (the newest known range of round numbers) to the tip's era, until a peer proves them again.
+ * Returns true if `goal` was lowered.
  * @param tip the certificate of the newest final block
  */
 export function ageGoal(
@@ -238,9 +239,9 @@ export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: 
   const held = sync.ranges.get(range.from);
   if (count === 0) {
     sync.empty.set(peer, request.askedAtMs);
-    // The response is empty. A response must end with a block that has a certificate, and the peer may have none for
-    // the last requested block. A longer request could end at a later block that has a certificate. So drop the
-    // downloaded range that follows the requested blocks, which lets the next request extend into those heights.
+    // A response must end with a block that has a certificate. This response may be empty because the peer has no
+    // certificate for the last requested block. A longer request could end at a later block that has one, but a request
+    // stops where a downloaded range begins. So drop the downloaded range that follows the requested blocks.
     sync.ranges.delete(request.from + request.count);
   } else if (held === undefined || count > countIn(held.range)) sync.ranges.set(range.from, { peer, range });
   if (range.type === "range" && count > 0 && request.count > RANGE_BLOCKS_MAX)
@@ -334,7 +335,7 @@ function noteLack(sync: Sync, next: Height, nowMs: number): void {
   if (sync.refused?.height !== next) sync.refused = { height: next, sinceMs: nowMs };
   const isLacked = [...heads.keys()].every((peer) => empty.has(peer) || sync.sending.has(peer));
   // Normally, switch to an outline only when no request is open. But a peer that keeps reconnecting always has an open
-  // request, so after `2 * TIMEOUT_MAX_MS` switch anyway.
+  // request. So switch anyway once `2 * TIMEOUT_MAX_MS` has passed since a peer first lacked this block.
   if (!(isLacked && requests.size + ranges.size === 0) && nowMs - sync.refused.sinceMs < 2 * TIMEOUT_MAX_MS) return;
   for (const peer of [...requests.keys()]) forgetRequest(sync, peer, nowMs);
   sync.lacked = next;
@@ -351,7 +352,10 @@ export function freePeers({ heads, requests, sending, empty, paces }: Sync, heig
     .sort((a, b) => paceOf(a) - paceOf(b));
 }
 
-/** Requests the gap's blocks from the quickest free peer that has the gap's first block; null if there is none. */
+/**
+ * Requests a run of missing blocks (`gap`) from the quickest free peer that has the first of them. Returns null if
+ * there is no such peer.
+ */
 export function ask(sync: Sync, gap: Gap, nowMs: number): Due | null {
   const [to] = freePeers(sync, gap.from);
   return to === undefined ? null : askPeer(sync, to, gap, nowMs);
@@ -376,9 +380,9 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   const asked = [...requests.values()].filter(({ from, count }) => holdsNext(from, count));
   const [first, latest] = [asked[0], asked.at(-1)];
   if (first === undefined || latest === undefined) return null;
-  // Base the wait on the quickest peer's response time: if even that peer is slow, this node's own link is probably the
-  // bottleneck. To avoid congesting that link, the wait doubles for the third duplicate request and for each one after
-  // it.
+  // The delay before a duplicate request follows the quickest peer's response time: if even that peer is slow, this
+  // node's own link is probably the bottleneck. To avoid congesting that link, the delay doubles for the third
+  // duplicate request and for each later one.
   const usualMs = Math.max(SECOND_ASKED_MIN_MS, Math.min(timeoutMs / 2, 2 * Math.min(...paces.values())));
   const waitedMs = nowMs - latest.askedAtMs;
   if (waitedMs < doubled(usualMs, Number.POSITIVE_INFINITY, Math.max(0, asked.length - 2))) return null;
@@ -393,13 +397,14 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   const sample = Math.min(count, SAMPLE_BLOCKS.most, Math.max(SAMPLE_BLOCKS.first, next - first.from));
   // Guess whether the late peer's response is still in transit. If so, the second peer may be asked for only a few
   // blocks, to avoid downloading the whole range twice. The guess is yes if the late peer has delivered a large
-  // response before, or has not failed. (`putLast` sets a failed peer's entry in `paces` to `TIMEOUT_MAX_MS` or more.)
+  // response before, or if it is not marked as failed. `putLast` marks a peer as failed by setting its entry in `paces`
+  // to `TIMEOUT_MAX_MS` or more.
   const mayBeSending = [...requests].some(
     ([peer, request]) => request === first && (transfers.has(peer) || (paces.get(peer) ?? 0) < TIMEOUT_MAX_MS),
   );
-  // A request for more than `RANGE_BLOCKS_MAX` blocks asks for an outline. If such a request is late, never ask the
-  // second peer for only a few blocks. Applying those blocks would advance the tip and make the late outline useless,
-  // because an outline must start right after the tip.
+  // A request for more than `RANGE_BLOCKS_MAX` blocks asks for an outline (only the blocks' transaction IDs). If such a
+  // request is late, never ask the second peer for only a few blocks. An outline must start right after the tip, so
+  // applying those few blocks would make the late outline useless.
   const isSample = mayBeSending && (to !== quicker || !transfers.has(to)) && first.count <= RANGE_BLOCKS_MAX;
   if (to !== quicker && first.count > RANGE_BLOCKS_MAX) return null;
   return askPeer(sync, to, { from: next, count: isSample ? sample : count }, nowMs);

@@ -282,7 +282,8 @@ const UPGRADE_NOTICE = concatBytes(
   Uint8Array.of(1, 16, 1, 3),
   pack(roomCodePart, "00000000"),
   pack(namePart, "-"),
-  // The fixed parameters, and then one named parameter with an empty value.
+  // The genesis parameters that have a fixed position, all zero. Then a list of one named parameter, whose value is
+  // empty.
   new Uint8Array(33),
   Uint8Array.of(0, 0, 0, 1),
   pack(textUpTo(32), "amended: upgrade Roundtable"),

@@ -22,8 +22,8 @@ export const TXS_PER_MESSAGE_MAX = 4_096;
 export const RANGE_BLOCKS_MAX = 256;
 /**
  * The maximum number of blocks that one sync request can ask for: the largest value of its `count` field. A peer
- * responds to a large request with an outline, which has only the last block in full, and the transaction IDs of the
- * others.
+ * responds to a large request with an outline, which has the transactions of the last block, and only the transaction
+ * IDs of the other blocks.
  */
 export const REQUEST_BLOCKS_MAX = 2 ** 32 - 1;
 /**
@@ -32,8 +32,8 @@ export const REQUEST_BLOCKS_MAX = 2 ** 32 - 1;
  */
 export const RANGE_BYTES = 1.5 * MIB;
 /**
- * The maximum number of transaction IDs in one `outline` message: 1 MiB of IDs. The message must also have room for the
- * heights of the IDs' blocks, and for one whole block.
+ * The maximum number of transaction IDs in one `outline` message (a sync response that skips blocks): 1 MiB of IDs. The
+ * message must also have room for the heights of the IDs' blocks, and for one block with its transactions.
  */
 export const OUTLINE_IDS_MAX = 32 * KIB;
 /** The maximum number of headers in one response to `wantHeaders`: about 600 KiB. */
@@ -45,7 +45,7 @@ export const ANCHOR_STEPS_MAX = 64;
  * tier of the largest possible log.
  */
 export const EDGE_TILES_MAX = 7;
-/** The maximum size of one tile in an anchor. A full Merkle tile has 10,880 bytes. */
+/** The maximum size of one Merkle tile in an `anchor` message. A completely filled tile has 10,880 bytes. */
 export const EDGE_TILE_BYTES_MAX = 11 * KIB;
 /**
  * The maximum size of a message between executors (E17). One response to a request for pieces of a state snapshot fits

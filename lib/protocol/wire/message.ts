@@ -37,8 +37,8 @@ export interface ExecutorMessage {
 }
 
 /**
- * The first message on every link: the signed genesis of the sender (P25). A `hello` without a genesis is called a
- * greeting, and tells the receiver that the sender may have lost its mempool (P19).
+ * Opens every link, and carries the sender's signed genesis (P25). A `hello` without a genesis is called a greeting. A
+ * greeting precedes the genesis on a new link, and tells the receiver that the sender may have lost its mempool (P19).
  */
 export type LobbyMessage = { readonly type: "hello"; readonly sealed: SignedGenesis | null };
 
@@ -67,8 +67,9 @@ export interface TransactionsMessage {
   readonly type: "transactions";
   readonly txs: readonly Transaction[];
   /**
-   * The predecessor of each transaction in `txs`. A missing list means that all predecessors are `unknown`. A node of
-   * the previous release omits the list until the receiver has sent it a greeting (an empty `hello`).
+   * The predecessor of each transaction in `txs` (see {@link Predecessor}). A missing list is the same as the value
+   * "unknown" for every transaction. A node of the previous release omits the list until the receiver has sent it a
+   * greeting (an empty `hello`).
    */
   readonly after?: readonly Predecessor[];
   /**
@@ -132,8 +133,8 @@ export interface Range {
 
 /**
  * A summary of the blocks from height `from` on, which is enough for a validator to vote on later blocks. It has the
- * blocks' transaction IDs, and the last block in full. The last block's certificate proves the whole outline, because
- * that block's log root covers the IDs (P22).
+ * blocks' transaction IDs, and the last block with its transactions. The last block's certificate proves the whole
+ * outline, because that block's log root covers the IDs (P22).
  */
 export interface Outline {
   readonly type: "outline";

@@ -12,8 +12,8 @@ import { pumpJoin } from "@/lib/validator/machine/sync/join";
 
 export const FEATURES: readonly Feature[] = [
   SEAT_REQUESTS,
-  // Sealing (encrypted transactions) can pass on a vote that it was holding back, and that vote can finalize a block.
-  // Sealing therefore runs before the entries below, which must see the finalized block.
+  // The feature for sealed (encrypted) transactions can delay a vote and pass it on later, and that vote can finalize a
+  // block. This feature therefore runs before the entries below, which must see the finalized block.
   SEALING,
   OPERATOR_REQUESTS,
   // Catch-up sync is not optional. It is in this list so that it runs before `EXECUTION`, which must see the result.

@@ -113,8 +113,8 @@ export function heardClaim({ peers, sync }: NodeState, from: PeerId, height: Hei
  */
 export function onHello(context: Context, from: PeerId): void {
   const peer = context.node.peers.get(from);
-  // Repeat the introduction, because a peer also sends a `hello` when it restarts while the link stays open. Such a
-  // peer has forgotten the first introduction.
+  // Send the link's opening messages again. A peer also sends a `hello` when it restarts while the link stays open, and
+  // such a peer has forgotten those messages.
   if (peer !== undefined) introduce(context, from);
   proveSubmitter(context, from);
   sendStanding(context, [from]);
@@ -124,8 +124,8 @@ export function onHello(context: Context, from: PeerId): void {
   updateAbsenceWatch(context.node, context.now.monotonicMs);
   feed(context, { type: "peerUp", peer: from, seat: peer.seat });
   if (peer.isNear) feed(context, { type: "near", peer: from });
-  // P19: announce this node's pending transactions now only if the peer is a validator. An observer is told of them
-  // only if no validator is connected. This node cannot know that yet, because a validator's hello may be on its way.
+  // P19: announce this node's pending transactions now only if the peer is a validator. An observer should get the
+  // announcement only if no validator is connected, and it is too early to tell: a validator's hello may be on its way.
   // If no validator connects, the `remind` timer announces the transactions to the observer.
   if (peer.seat !== null) announceOwn(context, [from]);
 }

@@ -31,8 +31,8 @@ export function awaitsVerdicts(context: Context, taken: readonly Pooled[], heigh
   const { node } = context;
   const changes = taken.length > 0 ? changesAmong(taken) : pooledChanges(node, height);
   // If a quorum has approved a change, look for it in the whole mempool, not only in `taken`. The change may be at the
-  // end of its sender's long queue, and could expire before its turn. A queue moves slowly if each block takes only a
-  // few transactions, or only a few encrypted transactions (P38).
+  // end of its sender's long queue, and could expire before it reaches the front. A queue moves slowly if each block
+  // takes only a few transactions, or only a few encrypted transactions (P38).
   const approved = (hasQuorumForChange(node) ? pooledChanges(node, height) : changes).find((pooled) =>
     isApprovedHere(node, pooled),
   );

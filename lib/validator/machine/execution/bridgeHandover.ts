@@ -1,7 +1,7 @@
 /**
- * B2: delays a validator set change that could freeze the bridge's portal contract. After each change, the bridge's old
- * committee of signers must sign a handover that names the new committee. If too many members of the old committee are
- * gone, the handover cannot be signed.
+ * B2: delays a validator set change that could freeze the portal, the bridge's contract on L1. After each change, the
+ * bridge's old committee of signers must sign a handover that names the new committee. If too many members of the old
+ * committee are gone, the handover cannot be signed.
  */
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { votingSeats } from "@/lib/validator/machine/requests/absence";

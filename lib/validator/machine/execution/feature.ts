@@ -31,9 +31,9 @@ function noteCaughtUp({ node, now }: Context, { height: before }: Handled): void
   const { execution, core, table } = node;
   if (execution === undefined || execution.hasCaughtUp) return;
   const waitMs = isProvenBehind(node) ? null : waitMsOf(node);
-  // If this input has advanced the tip by many blocks or past a validator set change, the node was still behind, so
-  // restart the wait. Such a jump may be the only sign that the node was behind, because the node cannot verify a
-  // peer's claim of a later height until it has synced the set changes before that height (P33).
+  // The node counts as caught up after `waitMs` without a sign that it is behind. Restart that period if this input has
+  // advanced the tip by many blocks, or past a validator set change. Such a jump may be the only sign, because a peer's
+  // later height cannot be verified while the node lacks the set changes below that height (P33).
   const hasLeapt = core.tip.height > before + LAG_MAX || table.from > before + 1;
   if (waitMs === null || hasLeapt) execution.quietSinceMs = null;
   if (waitMs === null) return;
@@ -41,8 +41,8 @@ function noteCaughtUp({ node, now }: Context, { height: before }: Handled): void
   if (now.monotonicMs < execution.quietSinceMs + waitMs) return;
   execution.hasCaughtUp = true;
   execution.quietSinceMs = null;
-  // `skipIfLong` may have lowered `farBehind`, the lag in blocks above which sync skips block bodies. Restore the
-  // default, because from now on the executor needs every block.
+  // Sync downloads only the transaction IDs of blocks when the node is more than `farBehind` blocks behind. If
+  // `skipIfLong` has lowered that threshold, restore the default, because from now on the executor needs every block.
   if (node.sync.farBehind === SKIPPING_BLOCKS) node.sync.farBehind = FAR_BEHIND;
 }
 
@@ -53,8 +53,8 @@ const isProvenBehind = (node: NodeState): boolean =>
   node.sync.goal > node.core.tip.height + LAG_MAX;
 
 /**
- * Returns how long the node must wait before it counts as caught up, provided that no proof that it is behind arrives
- * meanwhile. Returns null if the node knows too little for any wait to be enough.
+ * Returns how long the node must go without proof that it is behind, before it counts as caught up. Returns null if the
+ * node knows too little to count as caught up, however long it waits.
  */
 function waitMsOf({ peers, core, table }: NodeState): number | null {
   const otherSeats = table.n - (core.seat === null ? 0 : 1);

@@ -141,8 +141,8 @@ export function settleSubmissions({ admission }: NodeState, ids: readonly TxId[]
 }
 
 /**
- * Marks a request as withdrawn, because its client has disconnected or its waiting time is over. The queue refuses a
- * withdrawn request as soon as the request would have to wait for room.
+ * Marks a request as withdrawn, because its client has disconnected or the request has timed out. The admission queue
+ * refuses a withdrawn request as soon as the request would have to wait for room in the mempool.
  */
 export function onWithdraw({ node: { admission } }: Context, request: RequestId): void {
   if (admission.requests.has(request)) admission.withdrawn.add(request);
@@ -169,8 +169,8 @@ export function admitWaiting(context: Context): void {
 }
 
 /**
- * Moves transactions into the mempool while there is room. A client whose next transaction is not ready keeps its place
- * in the queue.
+ * Moves waiting transactions into the mempool while there is room, one from each client in turn, and returns the moved
+ * ones. If a client's next transaction cannot be moved yet, the client keeps its place in that order.
  */
 function takeTurns(context: Context): Storing[] {
   const { node } = context;
@@ -181,9 +181,9 @@ function takeTurns(context: Context): Storing[] {
     const id = present(queue[0], "a request of a client that waits");
     const request = present(requests.get(id), "a request that waits");
     const entry = present(request.entries[request.next], "a transaction that waits");
-    // Skip this client until the lookup of its request has finished. Also skip the client if it resubmits an old final
-    // transaction that has just left the node's deduplication window. The store's window moves a little later, and
-    // until then the store would ignore the new submission as a duplicate.
+    // Skip this client until the lookup of its request has finished. Also skip the client while the store would wrongly
+    // ignore its transaction as a duplicate. That happens if the client resubmits an old final transaction that has
+    // left the node's deduplication window, but not yet the store's window, which moves a little later.
     if (!request.isLookedUp || (!entry.isFinal && isInStoredWindow(node, entry.oldIndex))) continue;
     // Stop at the first transaction that does not fit. It could wait forever if smaller transactions went ahead.
     if (room <= 0 || isLaneFull(node, entry.tx)) break;
@@ -276,8 +276,8 @@ export function onNotWritten(context: Context, { taken }: Submitted): void {
 }
 
 /**
- * True if the queue waits for the end of the startup hold (hold.ts) or for room in the mempool, not just for a lookup
- * or a write.
+ * True if the admission queue waits for more than a lookup or a write: either the mempool has no room, or the node has
+ * just started and still defers all submissions (hold.ts).
  */
 const isBlocked = (node: NodeState): boolean =>
   node.mempool.holdUntilMs !== null || roomFor(node) <= 0 || isNextTooLarge(node);
@@ -327,7 +327,8 @@ function removeRest({ admission: { requests, turns } }: NodeState, id: RequestId
 }
 
 /**
- * Records the response for one transaction of a request. Responds to the request once no transaction lacks a response.
+ * Records the response for one transaction of a request. Responds to the request once all its transactions have a
+ * response.
  */
 function respond({ node: { admission }, out }: Context, id: RequestId, at: number, response: SubmitResponse): void {
   if (id === NO_REQUEST) return void out.push({ type: "respond", request: id, responses: [response] });

@@ -76,8 +76,8 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
       return;
     }
     const id = txIdOf(node.table.networkId, tx);
-    // If the table's `submitters` rule excludes this peer, treat the transaction as having no predecessor. The
-    // exception is the predecessor `unknown`, which keeps a transaction out of the mempool. A peer sends `unknown` when
+    // A peer that the table's `submitters` rule excludes may not name predecessors, so replace its claim with "none".
+    // But keep the marker value "unknown", which keeps a transaction out of the mempool. A peer sends that marker when
     // it only passes on a transaction of a proposed block, which the peer may not have verified.
     const claimed = message.after?.[i] ?? "unknown";
     const predecessor = isAllowed || claimed === "unknown" ? claimed : "none";
@@ -162,10 +162,10 @@ export function deliverChanges(context: Context): void {
 }
 
 /**
- * True if this peer's response lets the node stop requesting the transaction. A faulty peer can keep a transaction out
- * of the mempool by naming a false predecessor. The node therefore keeps asking until the transaction is in the
- * mempool, or until all peers that hold the transaction have responded.
- * If the node needs the transaction for a proposed block, any response that contains the transaction is enough.
+ * True if the node can stop requesting a transaction, now that this peer has sent it. If the node needs the transaction
+ * for a proposed block, any copy is enough. Otherwise the node keeps asking until the transaction is in the mempool, or
+ * until every peer that has the transaction has sent it. One copy is not always enough, because a faulty peer can keep
+ * its copy out of the mempool by naming a false predecessor (a transaction that must come first).
  */
 function endsRequest({ pool, mempool }: NodeState, from: PeerId, id: TxId): boolean {
   const wanted = mempool.wants.byId.get(id);
@@ -215,9 +215,11 @@ export function onDelivered(
     // P40: check the namespace again. During the lookup, an amendment may have enabled sealed transactions, which
     // reserves a namespace for the validators.
     if (isReserved(node.table.params, tx)) continue;
-    // An orphan is a held transaction whose predecessor is final. This node requests a new orphan again at once, to
-    // learn its current predecessor. If the peer responds with the same final predecessor, the peer is behind, so this
-    // node waits for the next block before it repeats the request.
+    // A transaction is "held" (buffered) while it waits for its predecessor, the transaction that must come before it.
+    // If the predecessor is already final, the held transaction is an orphan, and may still have to follow an even
+    // earlier transaction. Request a new orphan again at once, because the response names its current predecessor. If
+    // the peer names the same final predecessor again, the peer is behind, so repeat the request only after the next
+    // block.
     const isNewOrphan = isAfterFinal && awaitedBy(node.mempool.early, from, id) !== predecessor;
     const outcome = offer(node.pool, node.mempool.early, from, lane, arrival);
     if (outcome === "held" && isNewOrphan) orphans.push(id);
@@ -260,10 +262,12 @@ export function releaseEarly(context: Context): void {
 const GAP_RATE = { burst: 16, perSecond: 4 } as const;
 
 /**
- * Requests the gaps from a peer. A gap is a predecessor that the mempool has from other peers, but that this peer must
- * deliver too before its buffered (held) transactions can enter the mempool. The request is skipped if every held
- * transaction is already in the mempool or in a proposed block, because the held transactions can then all become final
- * without the gaps.
+ * Requests from a peer the transactions that keep its buffered transactions out of the mempool. A buffered transaction
+ * waits until the same peer has delivered its predecessor, the transaction that must come before it. A predecessor that
+ * the mempool has only from other peers is called a gap, and must be requested from this peer too.
+ *
+ * Sends no request if every buffered transaction is already in the mempool or in a proposed block, because they can
+ * then all become final without the gaps.
  */
 function requestGaps(context: Context, from: PeerId): void {
   const { pool, peers } = context.node;
@@ -277,24 +281,25 @@ function requestGaps(context: Context, from: PeerId): void {
 }
 
 /**
- * Runs after a block is final. Requests the orphans (held transactions whose predecessors are final) again, to learn
- * their current predecessors.
+ * Requests the orphans again, after a block has become final. An orphan is a buffered transaction whose predecessor
+ * (the transaction that must come before it) is now final. The node already has the orphan, but needs the response to
+ * learn whether the orphan must still wait for an even earlier transaction.
  */
 export function requestOrphans(context: Context): void {
   for (const [from, ids] of takeOrphans(context.node.mempool.early)) requestAgain(context, from, ids);
 }
 
 /**
- * Requests transactions from a peer again. IDs that do not fit into one message are dropped, which happens only with a
- * faulty peer. An honest peer causes few requests: at most one orphan (a held transaction whose predecessor is final)
- * for each queue of its mempool.
+ * Requests from a peer transactions that this node already has, because the response tells the node their order. Drops
+ * the IDs that do not fit into one message, which happens only with a faulty peer. An honest peer causes few requests:
+ * for each queue of its mempool, at most one buffered transaction waits for a transaction that is already final.
  */
 function requestAgain(context: Context, from: PeerId, ids: readonly TxId[]): void {
   if (ids.length > 0) sendTo(context, [from], { type: "want", ids: ids.slice(0, IDS_PER_MESSAGE_MAX) });
 }
 
 /**
- * Runs when a peer's transactions have entered the mempool.
+ * Stops requesting a peer's transactions that have entered the mempool, and schedules their forwarding if needed.
  * @param unspread the subset of `ids` that the peer has not sent to every validator
  */
 function onPooled(context: Context, from: PeerId, ids: readonly TxId[], unspread: readonly TxId[]): void {
@@ -311,12 +316,13 @@ export function onAnnounce(context: Context, from: PeerId, ids: readonly TxId[])
   const { node, out } = context;
   if (!mayDeliver(node, node.peers.get(from)) || !hasWindow(node)) return;
   const announced = new Set(ids);
-  // Record the missing predecessors (gaps) again, because an earlier request for a gap, or its response, may have been
-  // lost.
+  // This peer's buffered transactions may wait for announced ones that the mempool has only from other peers (gaps).
+  // Request those from this peer again, because an earlier request, or its response, may have been lost.
   for (const id of announced) noteGap(node.pool, node.mempool.early, from, id);
   requestGaps(context, from);
-  // The predecessor of a held transaction may be final or expired at the peer, and will then never arrive. If the peer no
-  // longer announces the predecessor, request the transaction again to learn its current predecessor.
+  // A buffered transaction waits for its predecessor, the transaction that must come before it. If the peer no longer
+  // announces that predecessor, it may be final or expired at the peer, and will then never arrive. So request the
+  // buffered transaction again: the response names its current predecessor.
   const isOrphan = (id: TxId): boolean => {
     const awaited = awaitedBy(node.mempool.early, from, id);
     return awaited !== null && !announced.has(awaited) && !isHeld(node.mempool.early, from, awaited);

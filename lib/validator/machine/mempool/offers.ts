@@ -1,7 +1,8 @@
 /**
- * P19: sends a few small transactions through the round's proposer instead of broadcasting them. A validator does so at
- * a large table whose validators have low latency to each other and are short of CPU time. If all n validators were to
- * broadcast their transactions, they would send n / 4 times as many messages for transactions as for the round's votes.
+ * P19: lets a validator send a few small transactions only to the round's proposer, which passes them on, instead of
+ * broadcasting them. A validator does so at a large table whose validators have low latency to each other and are short
+ * of CPU time. If all n validators were to broadcast their transactions, they would send n / 4 times as many messages
+ * for transactions as for the round's votes.
  */
 import { proposerOf } from "@/lib/protocol/chain/delegation";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -29,7 +30,10 @@ export function offerToProposer(context: Context): void {
   node.mempool.hasForwarded = bodies.size > 0;
 }
 
-/** The proposer sends a small block's transactions ahead of its proposal, which saves each validator a request. */
+/**
+ * Broadcasts a small block's transactions ahead of the proposal, if transactions currently travel through the proposer.
+ * The other validators then need not request them.
+ */
 export function pushProposed(context: Context, ids: readonly TxId[]): void {
   const { node } = context;
   if (ids.length <= OFFERED_TXS_MAX * node.table.n && goesThroughProposer(node))

@@ -79,8 +79,9 @@ export function onFlush(context: Context): void {
 }
 
 /**
- * Sends the transactions in the outbox. If this node cannot name a transaction's predecessor yet, that transaction
- * stays in the outbox.
+ * Sends the transactions in the outbox towards the validators. Each transaction is sent with its predecessor, the
+ * transaction that must come before it. If `predecessorToSend` finds no usable predecessor yet, the transaction stays
+ * in the outbox.
  */
 export function forward(context: Context): void {
   const { node } = context;
@@ -111,11 +112,11 @@ export function forward(context: Context): void {
 }
 
 /**
- * Returns the peers that must forward an observer's transactions to the validators. The other peers get the
- * transactions with the flag `toAll`, which tells them not to forward.
+ * Returns the peers in `to` that this node relies on to forward its transactions to the validators. The other peers get
+ * the transactions with the flag `toAll`, which tells them not to forward.
  * - An observer that is connected to less than a quorum picks all peers in `to`.
- * - An observer that is connected to a quorum picks one validator. It picks none if all the validators that it cannot
- * reach have stopped voting (are "silent", P44).
+ * - An observer that is connected to a quorum picks one validator, which forwards to the validators that the observer
+ * cannot reach. The observer picks no peer if all of those validators have stopped voting (are "silent", P44).
  * - A validator never sets `toAll`, so for a validator the result is all of `to`.
  */
 export function forwardersAmong({ core, peers, table }: NodeState, to: readonly PeerId[]): readonly PeerId[] {
@@ -150,8 +151,8 @@ const waitsForNextRound = ({ table, latenessMs, mempool }: NodeState): boolean =
   mempool.hasForwarded && isLarge(table.n) && gatherMs(table, latenessMs) > 0;
 
 /**
- * Runs when a round begins. A node may have delayed the storing of submissions, or the forwarding of its outbox, until
- * this round. This function ends both delays at once, because a timer would fire too late for the round's proposal.
+ * Runs when a round begins, and ends the two delays that can last until a new round: the delay before the node stores
+ * submissions, and the delay before it forwards its outbox. A timer would end them too late for the round's proposal.
  */
 export function onRoundBegan(context: Context): void {
   const { node } = context;
@@ -169,8 +170,8 @@ export const announceOwn = (context: Context, to: readonly PeerId[]): void =>
 
 /**
  * Returns the pending transactions that this node must keep announcing. These are the transactions submitted to this
- * node, and the node's own answers to sealed transactions (P38). An observer also keeps announcing the transactions
- * that it relays for other observers.
+ * node, and the node's own answers (its decryption shares for sealed transactions, P38). An observer also keeps
+ * announcing the transactions that it relays for other observers.
  */
 const idsToAnnounce = ({ pool, core, answering }: NodeState): TxId[] => [
   ...[...answering.signed.keys()].filter((id) => pool.laneOf.has(id)),

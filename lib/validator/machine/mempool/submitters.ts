@@ -23,19 +23,19 @@ const LEAVING = reject(
 );
 /**
  * P23: how long a node ignores a peer's validator set changes after the peer has delivered a forged change. The node
- * does not report the peer as faulty, because an honest node also forwards transactions that it has not verified, such
- * as those of an observer listed in `submitters`. The pause is shorter than the interval at which the peer resends its
- * pending transactions, so a valid change that was ignored gets another chance.
+ * does not report the peer as faulty, because the peer may be honest: a node forwards transactions without verifying
+ * them, for example those that it got from an observer listed in `submitters`. The pause is shorter than the interval
+ * at which the peer resends its pending transactions, so a valid change that was ignored gets another chance.
  */
 export const FORGED_PAUSE_MS = 2_000;
 
 /**
  * Returns a rejection if the parameter `submitters` makes this node refuse all submissions; otherwise undefined.
  *
- * A validator that loses its seat may no longer submit. It therefore starts to refuse submissions a little earlier,
- * while the other validators still take the transactions that it has accepted. Faulty validators must not be able to
- * trigger this refusal. So the refusal starts only when the validator itself agrees to the change that takes its seat,
- * or when that change has more than f approvals.
+ * Once a validator has lost its seat, the other validators no longer take its transactions. The validator therefore
+ * starts to refuse submissions shortly before it loses the seat, while it can still pass on those that it has accepted.
+ * Faulty validators must not be able to trigger this refusal. So the refusal starts only when the validator itself
+ * agrees to the change that takes its seat, or when that change has more than f approvals.
  */
 export function submitterRefusal(node: NodeState): Rejection | undefined {
   const { table, core, bySeat } = node;
@@ -67,8 +67,8 @@ export function onSubmitterProved({ node }: Context, from: PeerId, key: PublicKe
 }
 
 /**
- * If this node has lost the right to submit, reports in the trace its accepted transactions that peers now refuse. Call
- * at startup and when the validator set changes.
+ * If this node has lost the right to submit, emits a trace event that lists the transactions that the node has accepted
+ * but that peers now refuse. Call at startup and when the validator set changes.
  */
 export function reportUnsendable(context: Context): void {
   const { node } = context;

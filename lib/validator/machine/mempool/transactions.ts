@@ -89,12 +89,12 @@ export const addSubmission = (node: NodeState, id: TxId, tx: Transaction, isChan
   logRefusal(node, id, isChange) ?? submitToPool(node.pool, id, tx);
 
 /**
- * Builds the write that stores these submissions. If a client has submitted a transaction a second time, it is written
- * again, because the first write may not have finished.
+ * Builds the write that stores these submissions. If a client has submitted a transaction a second time, the
+ * transaction is written again, because the first write may not have finished.
  *
- * On a table with a deduplication window, the second write is skipped if the first write has finished. Otherwise a
- * final block or an anchor (a skip to a recent final block) could delete the transaction from the store in between, and
- * the second write would bring it back as pending.
+ * On a table with a deduplication window, the second write is skipped if the first write has finished. The node deletes
+ * the stored transaction when it becomes final, or when the node skips ahead to a recent final block (an anchor). A
+ * second write that ran after this deletion would bring the transaction back as pending.
  */
 export const batchOf = ({ pool, table }: NodeState, taken: readonly Storing[]): WriteBatch => ({
   pool: taken
@@ -167,9 +167,9 @@ export function poolChanged(context: Context): void {
  * already be on their way to the peer. The peer gets any remaining transactions from other peers or through sync.
  *
  * S40: an observer gets only the transactions that a proposed or final block lists, unless the observer forwards
- * transactions for this node. This holds even if the observer knows a pending transaction's ID. Each response names the
- * transaction's predecessor, so an observer that knows one ID could otherwise fetch all earlier pending transactions,
- * one after another.
+ * transactions for this node. Knowing a pending transaction's ID is not enough, because each response also names the ID
+ * of the transaction before it (its predecessor). From one ID, an observer could otherwise fetch all earlier pending
+ * transactions, one after another.
  */
 export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): void {
   const { node } = context;
@@ -184,8 +184,9 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     const isNews = (named: TxId | null | undefined) => ![named, undefined].includes(predecessorToSend(node.pool, id));
     if (tx === undefined) continue;
     // If this node is a validator and a proposed block lists the transaction, the request is urgent, and is served even
-    // if an earlier copy may still be in transit. For a large transaction, this applies only after a round has failed.
-    // Otherwise a needless second copy would delay the next round, and that delay would cause another needless copy.
+    // if an earlier copy may still be in transit. A request for a large transaction is urgent only after a round has
+    // failed. A needless second copy of a large transaction would delay the next round, and that delay would cause
+    // another needless copy.
     const isWorthIt = hasRoundFailed || encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
     const isUrgent = isWorthIt && node.core.seat !== null && bodyIn(node.blocks.assembly, id) !== undefined;
     if (sent !== undefined && !takeRequest(sent, id, context.now.monotonicMs, isNews, isUrgent)) continue;
@@ -193,9 +194,9 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     if (bytes > RESPONSE_BYTES_MAX) break;
     bodies.set(id, tx);
   }
-  // The flag `toAll` tells a validator that it need not forward the transactions. An observer sets the flag when a
-  // validator requests the observer's own transactions, because the observer has announced them to the other validators
-  // too. The exception is a validator that the observer has picked to forward its transactions.
+  // The flag `toAll` tells a validator that it need not forward the transactions. If this node is an observer and a
+  // validator requests the node's own transactions, set the flag, because the node has announced them to the other
+  // validators too. Omit the flag if the node has picked this validator to forward its transactions.
   const to = node.core.seat === null ? towardsSeats(context) : [];
   const isAnnounced = to.includes(from) && [...bodies.keys()].every((id) => isOwn(node.pool, id));
   const forwarders = spreadersAmong(context, to) ?? forwardersAmong(node, to);

@@ -21,8 +21,9 @@ import type { TxPlace } from "@/lib/validator/records/blocks";
 import { EXPIRED_MAX } from "@/lib/validator/records/expired";
 
 /**
- * Treats a transaction as not found (null) if its log entry is older than the deduplication window. The store may still
- * have such old entries, but they must not decide whether this node accepts a peer's transaction.
+ * Returns the lookup results, with null (not found) in place of each log entry that is older than the deduplication
+ * window. The store may still have such old entries, but they must not decide whether this node accepts a peer's
+ * transaction.
  */
 export function withinWindow(
   { table, log }: NodeState,
@@ -40,10 +41,10 @@ export const isInStoredWindow = ({ table, log, finalized }: NodeState, index: nu
   index >= windowStart(table.params, storedLogSize(finalized.unstored, log.range.size));
 
 /**
- * True if a lookup can no longer tell whether a transaction is final. The transaction was pending when the log had
- * `pendingAt` entries. If the deduplication window now starts after that position, the transaction may have become
- * final and left the window. Blocks that are being written count as stored here, because the store may already have
- * moved its window.
+ * True if a lookup can no longer tell whether a transaction is final. `pendingAt` is a log size at which the
+ * transaction was still pending. If the deduplication window now starts after that position, the transaction may have
+ * become final and left the window. The window's start is computed as if the running write of blocks had finished,
+ * because the store may already have moved its window.
  */
 export function isStale({ table, log, finalized }: NodeState, pendingAt: number): boolean {
   return pendingAt < windowStart(table.params, (finalized.writing?.grown.log ?? log).range.size);
@@ -74,7 +75,8 @@ export function expirePending(context: Context): void {
   emptyPool(pool);
   node.mempool.early.clear();
   // S16: send the peers an empty `hello`, which tells them that this node has lost its mempool (spreading.ts).
-  // Otherwise they would assume that this node still has the predecessors of the transactions that they send next.
+  // Otherwise they would assume that this node still has the transactions that they sent earlier. Their next
+  // transactions cannot enter the mempool without those earlier ones.
   sendTo(context, neighbours(context), { type: "hello", sealed: null });
   for (const request of node.admission.requests.values()) request.isCovered = false;
   for (const id of [...node.mempool.wants.byId.keys()]) got(node.mempool.wants, id);
@@ -125,7 +127,10 @@ export function forgetExpired(node: NodeState, ids: readonly TxId[]): void {
   for (const id of ids) if (node.mempool.expired.delete(id)) node.mempool.isExpiredChanged = true;
 }
 
-/** Stores the expired list if it has changed. The flush timer calls this function, so many changes share one write. */
+/**
+ * Stores the list of expired transactions if it has changed. Runs whenever the node flushes its outbox (spreading.ts),
+ * so many changes share one write.
+ */
 export function storeExpired({ node, out }: Context): void {
   if (!node.mempool.isExpiredChanged || node.finalized.writing !== null) return;
   node.mempool.isExpiredChanged = false;
