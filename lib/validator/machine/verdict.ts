@@ -55,8 +55,8 @@ export function verdictsOn(node: NodeState, message: WireMessage): (failed: Fail
 }
 
 /**
- * Returns the verdict on a message that `admit` did not let through. A duplicate counts as valid, because it repeats a
- * message that was verified.
+ * Returns the verdict on a message that the node dropped before verifying its signatures (admit.ts). A duplicate counts
+ * as valid, because it repeats a message that was verified.
  */
 export const unadmitted = (rejection: Rejection): Verdict => ({
   rejection,

@@ -36,8 +36,8 @@ export interface Tables {
   readonly signedGenesis: SignedGenesis | null;
   readonly tip: TipMark | null;
   /**
-   * Returns the message that this validator signed for one height, round and kind (a vote slot). Returns `damaged` if
-   * the slot is filled but its record is unreadable.
+   * Returns the message that this validator signed for one height, round and kind (a vote slot). Returns the string
+   * `"damaged"` if the slot is filled but its record is unreadable.
    */
   slot(slot: Slot): SlotMessage | "damaged" | undefined;
 
@@ -70,7 +70,7 @@ export interface Tables {
    * `kept.logIndex`, with the IDs in `part`.
    */
   restart(kept: Kept, part: LogPart): void;
-  /** See `WriteBatch.pruneBefore`. */
+  /** Prunes the history below this height. `WriteBatch.pruneBefore` says exactly what is dropped, and when. */
   pruneBefore(height: Height): void;
   /**
    * Drops the certificates and the candidates (proposed blocks) up to this height. A candidate's body is dropped too,
@@ -95,7 +95,10 @@ export interface Tables {
   keepStep(step: SeatStep): void;
 }
 
-/** @throws StorageError `conflict` or `failed`, before anything has changed. */
+/**
+ * Applies every part of the batch to the database tables, and returns what the batch's vote slots then hold.
+ * @throws StorageError with the code `"conflict"` or `"failed"`, before anything has changed
+ */
 export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
   refuse(tables, batch);
   const { voteFloor, forgot, promisedAttempt, promisedNetwork, signedGenesis, final } = batch;
@@ -218,12 +221,11 @@ function refuseBlocks(tip: TipMark | null, { anchor, skipped, blocks }: NonNulla
 }
 
 /**
- * P25: throws if the store must not accept this genesis. There are two such cases:
+ * P25: throws if the store must not accept this genesis, which is so in either of these cases:
  * - The store already belongs to another network.
- * - The founders made several attempts to agree on a genesis, and this validator has acknowledged a later attempt.
- *
- * P36 allows the second case if the same write sets `forgot`, the flag that says the store may lack some of the
- * validator's votes.
+ * - The first validators made several attempts to agree on a genesis, and this validator has acknowledged a later
+ *   attempt than the one that produced this genesis. As an exception (P36), the store accepts the genesis if the same
+ *   write sets `forgot`, the flag that says the store may lack some of the validator's votes.
  */
 function refuseGenesis(tables: Tables, signedGenesis: SignedGenesis, { promisedAttempt, forgot }: WriteBatch): void {
   const { signedGenesis: held } = tables;

@@ -63,7 +63,10 @@ const shifted = (crc: number): number => (crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : c
  */
 const NATIVE_BYTES_MIN = 256;
 
-/** @param place must be ASCII */
+/**
+ * Returns the CRC-32 of `place` followed by `bytes`.
+ * @param place the record's database table and key; must be ASCII
+ */
 function sum(place: string, bytes: Uint8Array): number {
   const fastest = bytes.length < NATIVE_BYTES_MIN ? crc32 : (nodeZlib?.crc32 ?? crc32);
   return fastest(bytes, CRC32.bstr(place) >>> 0);

@@ -44,8 +44,9 @@ export interface Grown {
  * A cache of the latest results of {@link growLog}, keyed by the list of IDs. In a gateway, the observer and the
  * archive each have their own log, and append the same list to it. The cache saves the second computation.
  *
- * A cached result is valid if the log before the append has the same `range` as `from`. There is no need to compare
- * `edge`, because logs with the same `range` have the same entries.
+ * Each entry records in `from` the `Log.range` (the size and subtree roots) of the log that the IDs were appended to.
+ * The cached result applies to any log with that same range. There is no need to compare `Log.edge`, because logs with
+ * the same range have the same entries.
  */
 const lastGrown = new Map<readonly TxId[], { readonly from: CompactRange; readonly grown: Grown }>();
 

@@ -26,9 +26,9 @@ const GAP_MS = { perTx: 5, most: 20 };
  */
 const WRITE_RATE: TokenRate = { burst: 100, perSecond: 1_000 / GAP_MS.perTx };
 /**
- * The cost of a write in `WRITE_RATE`, in messages, if one of its transactions is so large that the node announces only
- * the ID. That transaction takes three messages: the announcement, the peer's request, and the response. The fourth
- * message carries the write's small transactions.
+ * How many tokens of `WRITE_RATE` a write costs if it includes a transaction so large that the node announces only its
+ * ID. A token stands for one message. The large transaction takes three: the announcement, the peer's request, and the
+ * response. The fourth message carries the write's small transactions.
  */
 const ANNOUNCED_COST = 4;
 /**
@@ -92,9 +92,9 @@ export function mayOffer(node: NodeState): boolean {
 export const isSmall = (tx: Transaction): boolean => encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
 
 /**
- * A node normally sends its own large transactions in full, which saves a round trip. If its pending transactions total
- * more than this many bytes, it announces only their IDs. With such a backlog the extra round trip adds no latency, and
- * each peer can fetch the transactions at the pace of its own link.
+ * The backlog, in bytes of a node's own pending transactions, above which the node announces only the IDs of its large
+ * transactions. Below this limit it sends them in full, which saves a round trip. Above the limit the transactions have
+ * to queue anyway, so the round trip adds no latency, and each peer can fetch them as fast as its own link allows.
  */
 const PUSHED_BACKLOG_BYTES_MAX = 1_048_576;
 
@@ -126,8 +126,8 @@ export function delayNextWrite(node: NodeState, txs: readonly Transaction[], now
 }
 
 /**
- * True if the rounds set the pace of this node's batches of submissions. That applies to a validator that has
- * submissions of its own, a saturated CPU, and low-latency links to most validators (P35).
+ * True if this node batches its submissions by round: it forwards one batch when each round begins. That applies to a
+ * validator that has submissions of its own, a saturated CPU, and low-latency links to most validators (P35).
  */
 function isPaced(node: NodeState): boolean {
   const { core, pool, admission, latenessMs } = node;

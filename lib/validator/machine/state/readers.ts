@@ -8,8 +8,9 @@ import { hasKey } from "./sets";
 import type { Neighbour, NodeState } from "./state";
 
 /**
- * Records that a validator has refused to let this node read. If this node is a validator itself, it ignores the
- * refusal, because one faulty peer could otherwise make it cut off its observers.
+ * Records that a validator has refused to let this node read the chain. The node then stops serving its own observers
+ * (see {@link readersOf}). If this node is a validator itself, it ignores the refusal, so that one faulty peer cannot
+ * make it cut off its observers.
  * @param atMs the Unix time of the refusal. Default: now.
  */
 export function onTurnedAway(node: NodeState, nowMs: number, atMs?: number): void {
@@ -22,9 +23,9 @@ export function onTurnedAway(node: NodeState, nowMs: number, atMs?: number): voi
 /**
  * Returns the keys that may read the chain, or undefined if every peer may read.
  *
- * The table may have added a `readers` list that excludes this node, which then never gets the block with that list.
- * The node learns only that a validator refuses to let it read. After such a refusal the node assumes an empty list,
- * until it gets a block that is newer than the refusal.
+ * If the table adds a `readers` list that excludes this node, the node never gets the block with that list. It learns
+ * only that a validator refuses to let it read. So that it does not serve peers that the list excludes too, the node
+ * then assumes an empty list, until it gets a block that is newer than the refusal.
  */
 const readersOf = ({ table, core, turnedAwayMs = -1 }: NodeState): readonly PublicKey[] | undefined =>
   table.params.readers ?? (turnedAwayMs >= core.tip.timestampMs ? [] : undefined);

@@ -28,9 +28,10 @@ export interface Requests {
    */
   isPromising: boolean;
   /**
-   * Limits how far ahead a revival may restart the table. The value serves both as a round number and as a number of
-   * eras (ranges of round numbers). This validator refuses a revival plan whose round is too high, because a height has
-   * only a finite number of rounds. Each revival request from the operator raises the limit (requests/reviving.ts).
+   * The limit on how far ahead a revival may restart the table. A height has only a finite number of rounds, so this
+   * validator refuses a plan that skips too many. The one value sets two limits: on the plan's round number within its
+   * era (a range of round numbers), and on the number of eras that the plan jumps ahead. Each revival request from the
+   * operator raises the value (requests/reviving.ts).
    */
   reach: number;
   /** The wall-clock time at which each request ends, by {@link requestIdOf}. */
@@ -48,7 +49,10 @@ export interface Requests {
   readonly vouchNews: TokenBucket;
   /** True while the rate limiter `vouchNews` delays the announcement of changed vouches. */
   isVouchHeld: boolean;
-  /** True if this input has changed a request, a peer, or the requests that a peer has announced (its standing). */
+  /**
+   * True if the node must re-evaluate the requests at the end of the current input. Set, for example, when a request or
+   * a peer changes, or when a peer announces its own operator's requests.
+   */
   needsReview: boolean;
 }
 
@@ -63,8 +67,9 @@ export interface HeldMotion {
   readonly motion: Motion;
   /**
    * The earlier amendments that this motion overrides. For example, the operator asks to set a parameter to 5, this
-   * validator signs that amendment, and the operator then asks for 7. The signed amendment can still become final, and
-   * the motion for 7 stays open even then.
+   * validator signs that amendment, and the operator then asks for 7. A final amendment normally ends the motions for
+   * the same parameter. But if the amendment to 5 becomes final, the motion for 7 stays open, because it is listed as a
+   * correction of that amendment.
    */
   readonly corrects: readonly ChangeId[];
   /** The change that would carry out the motion now; null while the motion does not amount to a valid change. */
@@ -82,7 +87,10 @@ export interface OpenChange<Change extends TableChange = TableChange> {
 export interface MotionChange extends OpenChange {
   isSigning: boolean;
   txId: TxId | null;
-  /** The tip's height when this validator last decided whether to submit the change. */
+  /**
+   * The tip's height when this validator last considered submitting this change as a transaction, which it does at most
+   * once per height. Null if it has not considered that yet.
+   */
   lookedAt: Height | null;
 }
 
@@ -133,8 +141,8 @@ export const requestsOf = ({ vouches, leaving, requests }: SeatingState): Reques
 ];
 
 /**
- * Marks the requests as changed, so that the node stores and reviews them. Call this function after any change of a
- * request.
+ * Marks the requests as changed, so that the node stores them, acts on them and announces them to its peers. Call this
+ * function after any change of a request.
  * @param renewed a request that the operator has just made, and whose lifetime therefore starts again
  */
 export function noteRequests({ requests }: SeatingState, renewed?: Request): void {

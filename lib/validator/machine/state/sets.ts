@@ -18,8 +18,8 @@ import type { NodeState } from "./state";
 
 /**
  * Returns the configuration with the validator set that decides a height. Use this function for every height that a
- * peer names. The result is `unknown` until this node has finalized the block before that height, because any block can
- * change the set. It is also `unknown` for height 0, which no set decides.
+ * peer names. Returns the string `"unknown"` if this node has not yet finalized the block before that height, because
+ * any block can change the set. Also returns `"unknown"` for height 0, which no set decides.
  */
 export function tableAt(node: NodeState, height: Height): ChainConfig | "unknown" {
   if (height < 1) return "unknown";
@@ -61,8 +61,8 @@ const CHANGES_MAX = 256;
 
 /**
  * Returns the validator set change in this transaction, with a verdict on the change's signatures. If the signatures
- * have not been verified yet, asks the runtime to verify them and returns the verdict `checking`. Returns null if the
- * transaction cannot change the validator set at this height.
+ * have not been verified yet, asks the runtime to verify them, and the verdict is the string `"checking"`. Returns null
+ * if the transaction cannot change the validator set at this height.
  */
 export function judgeChange(
   { node, out }: Context,
@@ -116,7 +116,8 @@ export function enterSet(node: NodeState, set: ValidatorSet, tipHeight: Height =
  * Former validators can still sign a conflicting block at an old height (a long-range attack). The node therefore
  * ignores a certificate in either of these cases:
  * 1. The certificate's height is at or below the trusted checkpoint.
- * 2. The certificate's height is at or below `settledHeight`, and at most f of its signers are current validators.
+ * 2. The certificate's height is at or below the tip that the node had when it was last up to date (`settledHeight`),
+ *    and at most f of its signers are current validators.
  */
 export function isByFormerOwners(node: NodeState, certificate: FinalityCertificate): boolean {
   if (certificate.height <= (node.checkpoint?.height ?? 0)) return true;

@@ -236,7 +236,8 @@ export interface Neighbour {
   /** True if the round trip to this peer is short (P35). */
   isNear: boolean;
   /**
-   * Whether the peer is on this node's network; `unknown` until its hello arrives. Peers on other networks are ignored.
+   * Whether the peer is on this node's network. The value is `"unknown"` until the peer's Hello message arrives. Peers
+   * on other networks are ignored.
    */
   network: "unknown" | "ours" | "other";
   /** The peer's messages for the next height, buffered until that height begins (P23). */
@@ -250,9 +251,10 @@ export interface Neighbour {
   /** The rate limiter for this peer's own seat requests. */
   readonly ownAsks: TokenBucket;
   /**
-   * The rate limiter for requesting gaps from this peer (P19). Suppose that the peer sends transaction B, which must be
-   * ordered after A. If only other peers have delivered A so far, A is a gap, and the node asks this peer for A too
-   * (mempool/arrivals.ts).
+   * The rate limiter for asking this peer for transactions that the mempool already has from other peers (P19). Suppose
+   * that this peer sends transaction B, and says that A must come first. To preserve the peer's order, the node accepts
+   * B only once this same peer has delivered A. If only other peers have delivered A so far, the node therefore asks
+   * this peer for A too. Such an A is called a gap (mempool/arrivals.ts).
    */
   readonly gapAsks: TokenBucket;
   /**
@@ -274,9 +276,9 @@ export const AHEAD_PER_PEER_MAX = 64;
  * peer to check whether it is already finalized. At the limit, further transactions from that peer are not added to the
  * mempool. They are not lost, because pending transactions are announced again periodically.
  *
- * A lookup counts once more for every 32 KiB of IDs and transactions that wait for its result, so the limit allows
- * 16 MiB of transactions. One submitting node can have that much pending, and a validator that reconnects requests all
- * of it at once.
+ * Each lookup counts as 1, plus 1 for every 32 KiB of IDs and transactions that wait for its result. The limit thus
+ * allows 16 MiB of transactions. One submitting node can have that much pending, and a validator that reconnects
+ * requests all of it at once.
  */
 export const LOOK_UPS_PER_PEER_MAX = 512;
 /** How many IDs of finalized blocks are held in memory (`recentIds`). */

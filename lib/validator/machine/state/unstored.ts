@@ -46,8 +46,9 @@ export const storedLogSize = ({ writes, latest }: Unstored, logSize: number): nu
   writes === 0 ? logSize : (latest.at(-writes)?.first ?? 0);
 
 /**
- * Corrects the result of a store lookup by adding the transactions of final blocks that had not been written yet. If an
- * ID is in the log more than once, the newest place wins (P20).
+ * Completes the result of a store lookup, which gives each ID's height and log position (`places`), with the
+ * transactions of final blocks that had not been written yet. If an ID is in the log more than once, returns its latest
+ * position (P20).
  */
 export function withUnstored(
   { latest }: Unstored,

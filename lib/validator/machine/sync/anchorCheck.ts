@@ -97,8 +97,8 @@ export function checkAnchor(
   // omitted change kept the certificate's signers.
   if (header.seatsAfter !== table.setHash && changeIn(body[0])?.change.before !== table.setHash)
     return reject("wrong-set", `got block ${header.height} as an anchor, without the change before it`);
-  // The anchor must be at least one deduplication window older than the peer's tip. Otherwise the node would lack
-  // transaction IDs that it needs to vote at the heights that are still undecided.
+  // The anchor must be at least one deduplication window older than the peer's tip. The node gets no transaction IDs
+  // from before the anchor, and it needs a whole window of IDs to check new proposals for duplicates before it votes.
   const [age, window] = [head.header.logSize - header.logSize, table.params.dedupWindow ?? Number.POSITIVE_INFINITY];
   if (age < window) return reject("bad-log", `got an anchor that is ${age} entries old, want at least ${window}`);
   const size = header.logSize - header.txCount;
@@ -125,8 +125,11 @@ export function checkAnchor(
  * P34: decides whether an anchor whose signatures are valid is on the node's chain. The signatures alone do not prove
  * this, because former validators can sign a chain of their own. The node therefore compares the anchor with the
  * ancestry: the block IDs that lead to its trusted checkpoint (checkpoint.ts).
- * @returns `unknown` while the node lacks the headers that it needs to decide; `unconfirmed` if the anchor is on the
- * chain, but the node lacks the headers that lead to the last set change before the checkpoint
+ * @returns a rejection, or one of these strings:
+ * - `"ours"` if the anchor is on the chain.
+ * - `"unconfirmed"` if the anchor is on the chain, but the node lacks the headers that lead to the last set change
+ *   before the checkpoint.
+ * - `"unknown"` while the node lacks the headers that it needs to decide.
  */
 export function judgeAnchor(
   node: NodeState,
@@ -159,10 +162,10 @@ export function judgeAnchor(
 }
 
 /**
- * P34: true if the block that contains this validator set change is known to be on the node's chain. For a change at or
- * above the checkpoint, that is always so. Below the checkpoint, the block must be a known ancestor of the checkpoint,
- * because former validators can sign a different block that results in the same set.
- * Call this function only for a change that came with an anchor that is on the node's chain.
+ * P34: true if the block that contains this validator set change is known to be on the node's chain. The change must
+ * have come with an anchor that the caller has already found to be on that chain. A change at or above the checkpoint
+ * then needs no further proof. Below the checkpoint, the block must be a known ancestor of the checkpoint, because
+ * former validators can sign a different block that results in the same set.
  */
 export const isConfirmed = ({ checkpoint, catchUp }: NodeState, { certificate }: SeatStep): boolean =>
   certificate.height >= (checkpoint?.height ?? 0) ||

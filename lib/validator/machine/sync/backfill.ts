@@ -53,8 +53,8 @@ export function onMissingRead(context: Context, { read, missing }: HistoryResult
     backfill.lackedByAllSinceMs = null;
     trace(context, { type: "missing", blocks: sizeOf(missing) });
   }
-  // Some skipped blocks are no longer missing, so make pruning run again. A pruned history must begin with a block that
-  // is stored in full, so the missing blocks may have been holding pruning back.
+  // Some skipped blocks are no longer missing, so make pruning run again. The first block that pruning keeps must be
+  // stored with its body, so pruning may have been waiting for these blocks.
   if (sizeOf(missing) < sizeOf(backfill.missing)) context.node.joining.pruneAtSize = 0;
   backfill.missing = missing;
   backfill.isStale = false;
@@ -67,8 +67,9 @@ const sizeOf = (span: Span | null): number => (span === null ? 0 : span.until - 
  * True while backfill must wait, so that it does not compete with the Ethereum executor's download of a state snapshot.
  * Backfill does not wait in two cases:
  * - The node is a validator. It may have to publish decryption shares for sealed transactions in skipped blocks (P38).
- * - A client's read of a block has failed. If former validators signed that block, only backfill can authenticate it,
- * by following parent IDs down from a stored block (P34).
+ * - The node has failed to fetch a skipped block that a client wants to read. The block's certificate may be from
+ *   former validators, which is not enough to trust the block. Only backfill can then authenticate the block, by
+ *   following parent IDs down from a stored block (P34).
  */
 export function yieldsToExecutor({ node: { execution, core, history }, now }: Context): boolean {
   if (execution === undefined || execution.isReady || core.seat !== null) return false;
@@ -136,9 +137,9 @@ export function onBackfilled(context: Context, job: Job, got: number | null): vo
     else if (got > 0) backfill.count = got;
     else if (wanted > 1) backfill.count = 1;
     else {
-      // No peer had the newest missing block, so switch to the oldest missing blocks for `RETRY_MS`. That period starts
-      // when the next job is due (`dueMs`), not now. After a job that waited for unresponsive peers, the pause until
-      // `dueMs` can be longer than `RETRY_MS`, and would use up the whole period.
+      // No peer had the newest missing block, so download the oldest missing blocks instead for the next `RETRY_MS`.
+      // Count that period from the start of the next job (`dueMs`), not from now. If this job waited for unresponsive
+      // peers, the pause before the next job can be longer than `RETRY_MS`, and would use up the whole period.
       backfill.upwardsUntilMs = backfill.dueMs + RETRY_MS;
       backfill.refusedBy = job.asked.filter((peer) => !job.awaited.has(peer));
       backfill.lackedBy = candidates.flatMap((peer) => node.peers.get(peer)?.key ?? []);
@@ -185,8 +186,8 @@ function onMissingUnserved(context: Context, { awaited }: Job): void {
   // honest. The only validator of a table is exempt, because it has no other validator to ask.
   const isOnlyValidator = core.seat !== null && table.validators.length === 1;
   const isLost = isOnlyValidator ? hasWaited : isLacked && validators.length > table.f;
-  // The condition for reporting the loss is weaker than the condition for pruning. An observer might never have links
-  // to more than f validators, so for an observer a link to one validator is enough to report the loss.
+  // Reporting the loss takes less evidence than pruning the history (`isLost`). An observer might never have links to
+  // more than f validators, so an observer needs a link to only one validator to report the loss.
   const hasEnoughLinks = core.seat === null && validators.length > 0;
   const isReported = isLost || (isLacked && hasEnoughLinks) || validators.filter(hasPrunedAll).length > table.f;
   if (isReported && !backfill.isReportedPruned) {

@@ -1,7 +1,7 @@
 /**
  * P22: catch-up sync. Requests the final blocks above the tip, validates them, and stores them through finalize.ts. A
- * validator that is far behind requests an outline instead of full blocks. An outline contains the transaction IDs of
- * many blocks, and only the last block in full.
+ * validator that is far behind requests an outline instead of blocks with their bodies. An outline contains the
+ * transaction IDs of many blocks, but the header and body of only the last block.
  */
 
 import { present } from "@/lib/base/assert";
@@ -64,8 +64,8 @@ export function pumpSync(context: Context): void {
  */
 const ARRIVING_MS = 2_000;
 /**
- * The maximum time for which sync waits for the transactions of one block. The wait needs a limit, because a faulty
- * peer can keep delivering other transactions.
+ * The longest time for which sync postpones its requests while the transactions of a final block seem to be arriving
+ * ({@link awaitsTransactions}). Without a limit, a faulty peer could stall sync by delivering other transactions.
  */
 const POSTPONED_MAX_MS = 10_000;
 
@@ -83,10 +83,10 @@ function awaitsTransactions({ node: { core, sync, blocks, mempool }, now }: Cont
 }
 
 /**
- * P42: lets a validator fetch the block that may have removed it from the validator set. After that block, peers treat
- * the validator as a former one, and serve it the block only through sync (`wantRange`). So if the decided block is
- * still missing, this function makes sync request it from the signers of its certificate.
- * Call this whenever the node repeats a request for the block or its transactions.
+ * P42: makes sync request the decided block from the signers of its certificate, if this validator still lacks the
+ * block and the block may have removed it from the validator set. Peers that have finalized such a block treat the
+ * validator as a former one, and serve it the block only through sync (`wantRange`).
+ * Call this function whenever the node repeats a request for the block or its transactions.
  */
 export function syncLastBlock({ core, table, peers, sync, blocks }: NodeState): void {
   const { decision, height } = core.current;
@@ -203,10 +203,10 @@ function open({ node }: Context, range: Range | Outline): Opened | Rejection {
 }
 
 /**
- * Handles a fast-sync response (`outline`): one full block, plus only the transaction IDs of earlier blocks. Validating
- * the full block requires its parent, which was not downloaded, so this function returns a placeholder parent derived
- * from the full block's header. This is safe because the node later verifies that header against a finality
- * certificate.
+ * Validates the skipped part of a fast-sync response (`outline`). The response has the header and body of its last
+ * block, but only the transaction IDs of the earlier blocks. Returns those IDs and a placeholder for the last block's
+ * parent, which was not downloaded but is needed to validate that block. The placeholder is derived from the last
+ * block's header. This is safe because the node later verifies that header against a finality certificate.
  */
 function skip(
   { core: { tip }, sync: { landmark } }: NodeState,
@@ -232,9 +232,9 @@ const idsIn = ({ skipped, blocks }: Content): TxId[] => [
 
 /**
  * P20: returns, for each ID of {@link idsIn}, the log position at which its deduplication window starts. A window is
- * normally measured back from the start of the transaction's block. For skipped blocks, that start is only the peer's
- * unverified claim, so the window is measured back from the ID's own position instead. Such a window never starts
- * earlier than the true one, so a valid chain is never rejected.
+ * normally measured back from the first transaction of the ID's block. Where a skipped block begins is only the peer's
+ * unverified claim, so for an ID in such a block the window is measured back from the ID itself. That window never
+ * starts earlier than the true one, so it finds no false duplicate, and a valid chain is never rejected.
  */
 function windowStarts({ table: { params } }: NodeState, { skipped, blocks }: Content): number[] {
   const startOf = ({ header }: Assembled): number => header.logSize - header.txCount;

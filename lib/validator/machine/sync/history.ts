@@ -110,8 +110,9 @@ function nextDeadlineMs(history: History): number {
 }
 
 /**
- * Returns the task that has waited longest. Returns null if that task is a backfill or a certificate check, and the
- * node is not ready for background work.
+ * Returns the task that has waited longest, or null if that task is background work that must be postponed. Backfill
+ * and certificate checks are postponed while the node is catching up. Backfill is also postponed while the storage is
+ * full, or while the Ethereum executor downloads a snapshot.
  */
 function takeTask(context: Context): Task | null {
   const { node, now } = context;

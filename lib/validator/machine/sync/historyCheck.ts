@@ -39,9 +39,9 @@ export function linkedBlocks({ table }: NodeState, range: Range): readonly Final
 }
 
 /**
- * Compares a chain of downloaded blocks with the stored data. Only the last block needs to be authenticated, because
- * its ID commits to the earlier blocks. Returns `verify` if the caller must still verify the last block's certificate
- * before accepting the blocks.
+ * Decides whether to accept a chain of downloaded blocks, by comparing it with the stored data. Only the last block
+ * needs to be authenticated, because its ID commits to the earlier blocks. Returns the string `"verify"` if the caller
+ * must still verify the last block's certificate before accepting the blocks.
  */
 export function compareWithStore(
   node: NodeState,

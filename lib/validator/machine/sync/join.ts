@@ -40,9 +40,9 @@ export const ANCHOR_CHECK: Height = 0;
  */
 const HOLD_MS = 2_000;
 /**
- * Extra time for ordinary sync to deliver the next block before the node skips to an anchor (see {@link wantedFrom}).
- * The extra time applies if too few validators confirm that the block is pruned, because a peer's claim to have pruned
- * the block may then be a lie. The value is twice the longest request timeout, so that a slow validator can still
+ * How much longer the node keeps trying ordinary sync before it skips to an anchor, if too few validators confirm that
+ * they have pruned the next block (see {@link wantedFrom}). Without that confirmation, the peer that claims to have
+ * pruned the block may be lying. The value is twice the longest request timeout, so that a slow validator can still
  * deliver the block. An unresponsive validator delays the node by no more than this time.
  */
 const UNCONFIRMED_MS = 160_000;
@@ -63,8 +63,8 @@ export function pumpJoin(context: Context): void {
   if (needsEveryBlock(node)) return reportIfPruned(context);
   const logSizeMin = wantedFrom(context);
   if (logSizeMin === null) return;
-  // An anchor lies a whole deduplication window before the peer's tip. A peer therefore has a useful anchor only if it
-  // is ahead of this node by at least the number of full blocks that it takes to fill one window.
+  // An anchor lies a whole deduplication window before the peer's tip. Even blocks of the maximum size need `blocksMin`
+  // heights to fill one window, so a peer has a useful anchor only if it is further ahead of this node than that.
   const blocksMin = Math.max(2, Math.ceil(table.params.dedupWindow / table.params.maxBlockTxs));
   const ahead = [...sync.heads]
     .filter(([peer, head]) => head - core.tip.height > blocksMin || hasPruned(joining, peer, core.tip.height + 1))
@@ -108,14 +108,15 @@ function eagerFrom({ sync, core, table, pool, retention, kept, execution }: Node
   const { logSize, timestampMs } = core.tip;
   const window = table.params.dedupWindow ?? 0;
   if (!retention.maySkip || needsAllBlocks(table) || sync.wholeUntil === IN_ORDER || ownSize(pool) > 0) return null;
-  // E19: a validator that executes the Ethereum chain skips blocks only if it has to. After skipping, it could resume
-  // execution only from a state that the other validators have certified. But those validators might need this
-  // validator's signature to certify the next state.
+  // E19: a validator that executes the Ethereum chain skips blocks only if it has to, because skipping risks a
+  // deadlock. After skipping, the validator could resume execution only from a state that the other validators have
+  // certified, and they might be unable to certify a state without this validator's signature.
   if (execution !== undefined && core.seat !== null) return null;
   if (logSize === 0) return 1;
   if (retention.ageMs > 0 && atMs - timestampMs < retention.ageMs) return null;
-  // If the node stores no more than two deduplication windows of history, it has little to lose by skipping. In that
-  // case, either the node has only just joined, or the chain was still short when the node was last online.
+  // If the node stores at most two deduplication windows of history, it loses little by skipping to an anchor. A
+  // history is that short if the node has only just joined, or if the chain was still short when the node was last
+  // online.
   if (logSize - kept.logIndex <= 2 * window) return logSize + window;
   // A node that prunes may skip to an anchor that is far enough ahead: after syncing that far block by block, the node
   // would prune its present history anyway.
@@ -124,9 +125,10 @@ function eagerFrom({ sync, core, table, pool, retention, kept, execution }: Node
 
 /**
  * Returns the smallest log size of an anchor that is worth requesting, or null if the node should request no anchor.
- * The node also requests an anchor if a peer claims to have pruned the next block. That claim may be false, so the node
- * does not adopt such an anchor at once. It first starts a trial: a period in which ordinary sync can still deliver the
- * blocks.
+ * The node wants an anchor in two cases:
+ * - The node has little to lose by skipping blocks ({@link eagerFrom}).
+ * - A peer claims to have pruned the next block. That claim may be false, so the node does not adopt the anchor at
+ *   once. It first starts a trial: a period in which ordinary sync can still deliver the blocks.
  */
 function wantedFrom(context: Context): number | null {
   const { node, now } = context;
@@ -143,8 +145,8 @@ function wantedFrom(context: Context): number | null {
 function isPruningConfirmed(context: Context): boolean {
   const { joining, core, table, sync } = context.node;
   const hasReported = (peer: PeerId): boolean => hasPruned(joining, peer, core.tip.height + 1);
-  // P34: below its checkpoint, the node knows only an outdated validator set, so it cannot count validators. Instead,
-  // every peer whose chain has reached the checkpoint must have reported the pruning.
+  // P34: a node whose tip is below its checkpoint knows only an outdated validator set, so it cannot count validators.
+  // Instead, every peer whose chain has reached the checkpoint must have reported that it has pruned the next block.
   if (isBelowCheckpoint(context.node))
     return [...sync.heads].every(([peer, head]) => head < sync.landmark || hasReported(peer));
   const validators = seatedPeers(context);
@@ -153,8 +155,9 @@ function isPruningConfirmed(context: Context): boolean {
 }
 
 /**
- * True if the node feeds a gateway's archive and already has blocks. Such a node must not skip to an anchor, because an
- * archive must have no gap. An empty archive may start at an anchor, if no peer has the oldest blocks.
+ * True if the node feeds a gateway's archive and already has blocks. Such a node must not skip ahead to a recent block
+ * (an anchor), because an archive must have no gap. An empty archive may start at an anchor, if no peer has the oldest
+ * blocks.
  */
 const needsEveryBlock = ({ sync, core }: NodeState): boolean => sync.wholeUntil === IN_ORDER && core.tip.height > 0;
 
@@ -167,8 +170,8 @@ function reportIfPruned(context: Context): void {
   const next = core.tip.height + 1;
   const peers = [...sync.heads.keys()];
   if (joining.toldPruned === next || !peers.every((peer) => hasPruned(joining, peer, next))) return;
-  // The validators must confirm the pruning too, because so far only the peers that claim to be ahead have reported it.
-  // If this node is in fact up to date, all of those peers are faulty and may be lying.
+  // So far only the peers that claim to be ahead have reported the pruning. They may all be faulty, and this node may
+  // in fact be up to date. So require the validators to confirm the pruning too.
   if (!isPruningConfirmed(context)) return;
   joining.toldPruned = next;
   const firstKept = Math.min(...peers.map((peer) => joining.prunedBelow.get(peer) ?? next));
@@ -233,9 +236,9 @@ function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHe
     const { trial } = node.joining;
     trial.anchorHeight = Math.max(trial.anchorHeight, height);
     if (now.monotonicMs < trial.untilMs + (isPruningConfirmed(context) ? 0 : UNCONFIRMED_MS)) return;
-    // A gateway can adopt an anchor only once, so it ignores any anchor that is older than the newest one that it saw
-    // while it waited for ordinary sync (`trial`). If the gateway adopted an old anchor from a faulty peer, that peer
-    // might be the only source of the next block.
+    // A gateway adopts only the newest anchor that it has seen while it waited for ordinary sync (`trial`). After an
+    // old anchor from a faulty peer, that peer might be the only source of the next block. The gateway could not escape
+    // by skipping again, because it can adopt an anchor only once.
     if (node.sync.wholeUntil === IN_ORDER && height < trial.anchorHeight) return;
   }
   const steps = attempt.steps.filter(({ header }) => header.height <= height);

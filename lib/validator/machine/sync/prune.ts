@@ -17,8 +17,9 @@ import { PROOF_BLOCKS_MAX } from "./proof";
 
 /**
  * The safety margin that a pruning node keeps beyond the deduplication window, as a fraction of that window. A joining
- * peer starts from an anchor just before the window, and then downloads the transaction IDs after the anchor. The chain
- * grows meanwhile, so without the margin this node could prune those IDs before the peer has them.
+ * peer starts from a block that is one window older than this node's tip (an anchor), and then downloads the
+ * transaction IDs after that block. The chain grows meanwhile, so without the margin this node could prune those IDs
+ * before the peer has them.
  */
 const SLACK = 1 / 4;
 /**
@@ -28,9 +29,10 @@ const SLACK = 1 / 4;
 const STEP = 1 / 16;
 
 /**
- * While a feature keeps old blocks from being pruned (a hold), the node retries pruning every `HELD_HEIGHTS` heights,
- * even if the log has not grown. A hold causes these retries only if it starts more than `HELD_HEIGHTS` below the tip,
- * and its feature does not report when it stops needing blocks (`Hold.isReported`).
+ * The number of heights between two attempts to prune while an optional feature still needs old blocks (a hold). The
+ * node makes these attempts even if the log has not grown, so that it notices when the hold ends. It makes them only
+ * for a hold that starts more than `HELD_HEIGHTS` below the tip, and whose feature does not report when it stops
+ * needing blocks (`Hold.isReported`).
  */
 const HELD_HEIGHTS = 16;
 
@@ -77,8 +79,9 @@ const lowest = (holds: readonly Hold[], isReported?: boolean): Height =>
   Math.min(...holds.filter((hold) => hold.isReported === (isReported ?? hold.isReported)).map(({ from }) => from));
 
 /**
- * If the node's history exceeds the configured retention by more than two pruning steps (`STEP`), returns the reasons
- * why the node has not pruned. A feature that needs old blocks is listed only once pruning has reached those blocks.
+ * Returns the reasons why the node keeps more history than its retention setting asks for. Returns an empty list while
+ * the excess is at most two pruning steps (`STEP`). A feature that needs old blocks counts as a reason only once the
+ * earlier blocks have been pruned, so that the feature is what stops the pruning.
  */
 export function whyNotPruning(context: Pick<Context, "node" | "features">): string[] {
   const { retention, kept, joining, table, core } = context.node;
@@ -95,9 +98,9 @@ export function whyNotPruning(context: Pick<Context, "node" | "features">): stri
  * Gives up on skipped blocks that no peer has any more. The lost blocks directly follow the node's anchor, which is its
  * first stored block. The node prunes the anchor too, so that its history begins after the lost blocks and has no gap.
  *
- * Such a loss can happen if a peer still had the anchor only because one of its features needed that block
- * (`keepFrom`). The safety margin (`SLACK`) does not cover such an old anchor, so the peers may prune the blocks after
- * it before this node has backfilled them.
+ * Such a loss can happen if the anchor was unusually old, and the peer that sent it had kept it only for an optional
+ * feature (`keepFrom`). The peers' safety margin (`SLACK`) does not reach back that far, so they may prune the blocks
+ * after the anchor before this node has backfilled them.
  */
 export function pruneLostBlocks(context: Context, { from, until }: Span): void {
   const { retention, kept, table, core } = context.node;
@@ -118,8 +121,8 @@ export function keepOnlyWindow({ node }: Context): void {
 export function onAnchorFound(context: Context, { header }: HistoryResult & { type: "anchorFound" }): void {
   const { node, out } = context;
   if (header === null || header.logSize - header.txCount <= node.kept.logIndex) return;
-  // Check again that no feature still needs a block that is about to be pruned. While the store was searching, the
-  // Ethereum executor may have lost its state, and may now need older blocks to rebuild it.
+  // Check again that no feature still needs a block that is about to be pruned. Since the node sent `findAnchor` to the
+  // store, the Ethereum executor may have lost its state, and may now need older blocks to rebuild it.
   if (header.height > lowest(holdsOf(context, node.joining.isShort), true)) return;
   node.kept = { height: header.height, logIndex: header.logSize - header.txCount };
   trace(context, { type: "kept", height: header.height });
