@@ -1,6 +1,7 @@
 /**
- * Transactions are opaque bytes in a namespace (P19). The salt distinguishes transactions with equal payloads: the page
- * fills it at random; a program can leave it empty to make submission idempotent.
+ * Transactions are opaque bytes in a namespace (P19). The salt gives transactions with equal payloads different ids.
+ * The web UI picks a random salt. A program can leave the salt empty, so that submitting the same payload twice makes
+ * only one transaction.
  */
 import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";
 import { ascii, sha256Hex } from "@/lib/protocol/crypto/hash";

@@ -1,6 +1,6 @@
 /**
- * P28: a validator set, with the first height that it decides. The genesis has the first set. From version 2 on, each
- * header contains the hash of the set that decides the next height.
+ * P28: a validator set, with the first height that it decides. The genesis has the first set. If the genesis has
+ * version 2 or later, each header contains the hash of the set that decides the next height.
  */
 import { fromHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
@@ -69,7 +69,10 @@ function isAcceptable(key: PublicKey): boolean {
   return isGood;
 }
 
-/** Every key must be unique in the set: no signature may count for two seats or two purposes. */
+/**
+ * Returns what is wrong with the seats' keys, or undefined. Each key must be a valid curve point (`isAcceptableKey`).
+ * Each key must also be unique in the set, so that no signature can count for two seats or two purposes.
+ */
 function validateKeys(seats: readonly Validator[]): string | undefined {
   const seen = new Set<PublicKey>();
   for (const [seat, { signingKey, vrfKey }] of seats.entries()) {

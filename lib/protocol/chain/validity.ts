@@ -1,7 +1,7 @@
 /**
- * P20: checks whether a block is a valid child of its parent. There is one function for each input that a check needs:
- * the header, the VRF output β, the transaction ids, and the transactions. lib/validator/machine computes β, and does
- * the two checks that need storage: for repeated transactions, and of the log root.
+ * P20: checks whether a block is a valid child of its parent. The checks are grouped into functions by the data that
+ * they need: the header, the VRF output β, the transaction ids, or the transactions. lib/validator/machine computes β.
+ * It also does the two checks that need storage: that no transaction is repeated, and that the log root is right.
  */
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { EMPTY_ROOT } from "@/lib/protocol/merkle/hasher";
@@ -77,8 +77,8 @@ export function validateDraw(header: Header, parent: Tip, table: ChainConfig, be
   const seed = nextSeed(parent.seed, beta);
   // P40: a block that changes the validator set may have a "stamped" seed, which ends with a hash of the next
   // parameters (stamp.ts). Stamping leaves the start of the seed, its stem, unchanged. This function checks only that
-  // the stem is right and that the seed is stamped. It cannot check the hash, because the next parameters depend on the
-  // block's first transaction.
+  // the stem is right and that the seed is stamped. It cannot check the hash, because it sees only the header. The next
+  // parameters depend on the change of the validator set, which is the block's first transaction.
   const mayBeStamped = header.seatsAfter !== table.setHash && stemOf(header.seedAfter) === stemOf(seed);
   if (header.seedAfter !== seed && !(mayBeStamped && isStamped(header.seedAfter)))
     return reject("wrong-seed", `got seed ${header.seedAfter}, want ${seed}`);

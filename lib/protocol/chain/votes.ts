@@ -58,8 +58,9 @@ export type SignedMessage = Commitment | SlotMessage;
 export type Unsigned<M extends SignedMessage> = M extends SignedMessage ? Omit<M, "signature"> : never;
 
 /**
- * P10: why a validator nullified a round. The reason is signed, but ignored when votes are counted or compared. The
- * whitepaper's three edge cases are `noCommitment`, `noProposal` and `noQuorum`.
+ * P10: why a validator nullified a round. The reason is signed, but ignored when votes are counted or compared.
+ * `noCommitment`, `noProposal` and `noQuorum` are the three ways for a round to fail that the whitepaper calls edge
+ * cases (docs/specification/whitepaper.md).
  */
 export const REASON = {
   noCommitment: 1,

@@ -60,7 +60,10 @@ export type Effect =
    * them (P19).
    */
   | { readonly type: "roundBegan" }
-  /** A vote of this seat was counted, so its validator is not absent (P31). */
+  /**
+   * P31: a vote of this seat was counted. The runtime records the time, because a validator that is not heard from for
+   * `awayMs` counts as absent, and can be replaced.
+   */
   | { readonly type: "heard"; readonly seat: Seat }
   | { readonly type: "note"; readonly note: Note };
 

@@ -106,8 +106,8 @@ export interface Seating {
   readonly seatAtTip: Seat | null;
   readonly peers: ReadonlyMap<PeerId, Seat | null>;
   /**
-   * P36: true if this node is joining the validator set with a key that may already have signed votes, which would be
-   * in a different store than the one that the node uses now.
+   * P36: true if this node is joining the validator set with a key that may have been used with a different store
+   * before. The key may then have signed votes that this node's store lacks.
    */
   readonly mayHaveVoted?: boolean | undefined;
 }

@@ -51,8 +51,8 @@ export function recordProposal(
 }
 
 /**
- * P18: two different proposals by one seat in one round are evidence of equivocation, even if that seat is not the
- * round's proposer.
+ * P18: records a seat's first proposal in a round. If the seat has already made a different proposal in that round,
+ * reports the two as evidence of equivocation, even if that seat is not the round's proposer.
  */
 function countProposal(context: StepContext, proposal: Proposal): void {
   const { round, seat } = proposal;
@@ -64,8 +64,8 @@ function countProposal(context: StepContext, proposal: Proposal): void {
 
 /**
  * Returns why the proposal is invalid, or undefined if it passes. These checks do not depend on which certificates a
- * validator has, so every honest validator gets the same result. The returned message names the signer's seat, because
- * the round's `received` field does not record a refused proposal, so the signer cannot be looked up there.
+ * validator has, so every honest validator gets the same result. The returned text names the signer's seat, because a
+ * refused proposal is not recorded in the round's `received` field, where a reader would otherwise look up the signer.
  */
 function validateProposal(
   context: StepContext,
@@ -84,8 +84,8 @@ function validateProposal(
   if (header.round !== proposal.round)
     return `${got} of a fresh block of round ${header.round}, want ${proposal.round}`;
   if (header.proposer !== proposal.seat) return `${got} of a fresh block by seat ${header.proposer}`;
-  // The VRF proof in the header may differ from the commitment's, because one VRF output β can have several valid
-  // proofs (RFC 9381 §3.4). Block validation checks the header's proof (P20).
+  // This function does not compare the header's VRF proof with the commitment's proof, because one VRF output β can
+  // have several valid proofs (RFC 9381 §3.4). Block validation checks the header's proof (P20).
   return undefined;
 }
 

@@ -174,8 +174,9 @@ function decide(context: StepContext): boolean {
   }
   const { certificate, decideEmitted } = current.decision;
   const verdict = current.blocks.get(certificate.blockId)?.verdict;
-  // A final block that does not build on our tip means that the chain has forked at a lower height. A peer will prove
-  // that fork with certificates (P24).
+  // A final block can fail validation in only one way: if the chain has forked at a lower height, the block does not
+  // build on our tip. This node then does not store the block, and waits for a peer to prove the fork with certificates
+  // (P24).
   const isForked = typeof verdict === "object" && verdict.code === "wrong-parent";
   assert(isForked || typeof verdict !== "object", "a block that a quorum made final is valid here");
   if (decideEmitted || !isValid(context, certificate.blockId)) return false;
@@ -255,7 +256,7 @@ function restartRoundAfterIdle(context: StepContext): boolean {
 
 /**
  * P43: enters the round in which voting resumes after a revival, the agreed restart of a table whose validators have
- * lost their disks. The round is chosen so that no validator can have voted in it before.
+ * lost too many stored votes. The round is chosen so that no validator can have voted in it before.
  */
 function enterRoundAgreedByRevival(context: StepContext): boolean {
   const { current } = context.state;
@@ -335,7 +336,8 @@ const hasHonestNullifyVote = ({ table }: StepContext, { nullifications }: RoundS
   nullifications.filter(Boolean).length > table.f;
 
 /**
- * Emits a note on why this validator has not attested a valid block. For an invalid block, blocks.ts emits the note.
+ * Emits a note (an event for the trace and the web UI) that says why this validator has not attested a valid block. For
+ * an invalid block, blocks.ts emits the note.
  */
 function reportWhyNotAttested(context: StepContext, { received, mine, attestCertificate }: RoundState): void {
   if (

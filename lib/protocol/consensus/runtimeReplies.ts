@@ -61,7 +61,10 @@ export function onProved(context: StepContext, commitment: CheckedCommitment): v
   recordCommitment(context, commitment);
 }
 
-/** P7: the runtime has built a fresh block. The round may be over by now. */
+/**
+ * P7: proposes the fresh block that the runtime has built. Building takes time, so this function first checks that the
+ * round is still current and still needs this validator's proposal.
+ */
 export function onBuilt(context: StepContext, { height, round, block }: Extract<Input, { type: "built" }>): void {
   const seat = votingSeat(context.state);
   const { current } = context.state;

@@ -42,8 +42,9 @@ function renumber(context: StepContext, { seat, peers, mayHaveVoted }: Seating):
     if (state.mode.type !== "stopped") editState(context).mode = { type: "active" };
     return;
   }
-  // This node has just gained a seat. It cannot have voted before, unless its keys come from a key file and were used
-  // with a different store (P36).
+  // This node has just gained a seat. Normally it has never voted, so it may vote at once. But keys from a key file may
+  // have signed votes with a different store (`mayHaveVoted`, P36), and the node then recovers as if it had lost those
+  // votes.
   if (state.seat === null) {
     if (state.mode.type !== "stopped") editState(context).mode = { type: "active" };
     if (mayHaveVoted && state.mode.type !== "stopped") return enterAmnesia(context);

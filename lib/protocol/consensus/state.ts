@@ -68,9 +68,9 @@ export interface BySeat {
   /** P44: the silent validators, which did not vote in a round that timed out and have not been heard from since. */
   readonly silent: readonly SilentMark[];
   /**
-   * P44: for each seat, when its validator last stopped counting as silent while it was still many blocks behind. For a
-   * short while after that, the validator is not marked as silent again, so that it can catch up. The time is in ticks,
-   * and a tick is half of `roundMs`.
+   * P44: a validator can stop counting as silent while it is still many blocks behind. For each seat, this map holds
+   * the time at which that last happened, in ticks (a tick is half of `roundMs`). For a few ticks afterwards, the
+   * validator is not marked as silent again, so that it can catch up.
    */
   readonly returned?: ReadonlyMap<Seat, number> | undefined;
   /** P14: how long each proposer's recent blocks have taken from the proposal to the decision. */
@@ -239,8 +239,9 @@ export interface PeerState {
 }
 
 /**
- * P13: the maximum number of a peer's Status messages per second that get a full response. Status messages of a lower
- * height and those of the current height are counted separately (see `answeredAtMs`).
+ * P13: the maximum number of a peer's Status messages per second to which this node responds with the messages that the
+ * peer lacks. Beyond the limit, the peer gets at most the round's commitment. Status messages of a lower height and
+ * those of the current height are counted separately (see `answeredAtMs`).
  */
 export const STATUS_RESPONSES_PER_SECOND_MAX = 2;
 /** P23: votes are tallied up to this many rounds ahead, which bounds the memory that a height takes. */

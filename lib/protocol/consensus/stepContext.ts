@@ -25,7 +25,7 @@ export interface StepContext {
   readonly effects: Effect[];
   readonly now: Instant;
   readonly table: ChainConfig;
-  /** The copies that this step has made; null before the first change. */
+  /** This step's editable copies of `state`, `state.current` and its `rounds`. Each is null until its first edit. */
   stateCopy: Draft<State> | null;
   heightCopy: Draft<HeightState> | null;
   roundsCopy: Map<Round, RoundState> | null;
@@ -94,8 +94,8 @@ export function noteLastVoteTime(context: StepContext): void {
 }
 
 /**
- * Edits a round's attestations or finality votes without making the rules run. No rule depends on these votes until
- * they form a certificate.
+ * Returns an editable copy of a round, for adding attestations or finality votes. Unlike `editRound`, it does not set
+ * `isDecisive`, which makes `step` evaluate the rules. No rule depends on these votes until they form a certificate.
  */
 export const editVotes = (context: StepContext, round: Round): Pick<Draft<RoundState>, "attestations" | "finalities"> =>
   copiedRound(context, round);

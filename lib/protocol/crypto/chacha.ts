@@ -11,7 +11,7 @@ export interface AeadKey {
   readonly nonce: Bytes;
 }
 
-/** The ciphertext, followed by the tag. */
+/** Encrypts `plain`, and returns the ciphertext followed by the authentication tag. */
 export const aeadEncrypt = ({ key, nonce }: AeadKey, aad: Bytes, plain: Bytes): Bytes =>
   chacha20poly1305(key, nonce, aad).encrypt(plain);
 

@@ -39,7 +39,8 @@ export const vrfKeygen = (): Bytes => ed25519.utils.randomSecretKey();
 /** Derives the secret scalar x and the public key Y = x·B from a 32-byte secret key. RFC 9381 §5.1 step 1. */
 export function vrfKey(secretKey: Uint8Array): VrfKey {
   assert(secretKey.length === VRF_SECRET_KEY_BYTES, "a VRF secret key has 32 bytes");
-  // `toMontgomerySecret` returns the clamped first half of the key's SHA-512 hash.
+  // RFC 8032 §5.1.5 defines x as the clamped first half of the key's SHA-512 hash. Despite its name,
+  // `toMontgomerySecret` returns exactly that value.
   const x = Point.Fn.create(bytesToNumberLE(ed25519.utils.toMontgomerySecret(secretKey)));
   return {
     publicKey: publicKeyOf(secretKey),

@@ -24,7 +24,7 @@ export const AUTH_TAG_BYTES = 16;
  * and message numbers.
  */
 export interface ChannelHalf {
-  /** 32 bytes. */
+  /** This end's X25519 public key, 32 bytes. The other end passes it to its own `join`. */
   readonly publicKey: Bytes;
   /**
    * Completes the key exchange. Returns null if the public key `remote` is a point that yields no shared secret.
@@ -39,6 +39,7 @@ export interface ChannelHalf {
  */
 export interface EncryptedChannel {
   /**
+   * Encrypts a message, with `number` as the nonce.
    * @param into receives the ciphertext and its tag, and is returned. It may begin at the same memory address as
    *   `message`, for encryption in place.
    */
@@ -108,7 +109,7 @@ const builtInCipher: LinkCipher = {
     decipher.setAuthTag(ciphertext.subarray(-AUTH_TAG_BYTES));
     const plain = decipher.update(ciphertext.subarray(0, -AUTH_TAG_BYTES));
     decipher.final();
-    // Convert Node's Buffer to a plain Uint8Array, because a Buffer's `slice` does not copy.
+    // Returns a plain Uint8Array, not Node's Buffer. Callers expect `slice` to copy, and a Buffer's `slice` does not.
     return new Uint8Array(plain.buffer as ArrayBuffer, plain.byteOffset, plain.length);
   },
 };

@@ -67,9 +67,9 @@ export const canRecover = (n: number): boolean => n > 3;
  * recovery sets a vote floor from the heights that one validator set reports. That floor is not safe under a later set,
  * which can decide blocks without the validators that reported. The result is true in two cases:
  * - The validator has raised its vote floor, and is still two or more heights below that floor.
- * - P43: a revival (the agreed restart of a stuck table) applies, and three conditions hold. The validator had lost
- *   memory before the revival. The validator is not yet past the revival's height. A participant had voted to finalize
- *   a block at that height (`finalRound`), so that block may already have been final.
+ * - P43: the validator had lost memory before a revival (the agreed restart of a stuck table), and is not yet past the
+ *   revival's height. This case counts only if a participant in the revival had voted to finalize a block at that
+ *   height (`finalRound`), because that block may already have been final.
  */
 export function isAwaitingFloor({ seat, voteFloor, current, revival }: State, table: StepContext["table"]): boolean {
   const isRevived = !!revival?.wasLost && revival.finalRound !== null && current.height <= revival.height;
@@ -128,7 +128,10 @@ function countListened(context: StepContext, heard: number): void {
   note(context, { type: "listening", heard, needed });
 }
 
-/** Ends `listening`: the validator may vote again, and rebroadcasts its stored votes of this height. */
+/**
+ * Ends the `listening` mode, in which a restarted validator waits for the Status of other validators. The validator may
+ * now vote again, and rebroadcasts its stored votes of this height.
+ */
 export function endListening(context: StepContext): void {
   if (context.state.mode.type !== "listening") return;
   editState(context).mode = { type: "active" };
@@ -151,8 +154,8 @@ function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Hei
   note(context, { type: "amnesia", heard: heights.size, needed: q });
   if (!raising) return;
   const voteFloor = Math.max(context.state.voteFloor, ...heights.values()) + FORGOTTEN_HEIGHTS;
-  // The floor is set before its write completes, so that `isAwaitingFloor` is true if the validator set changes during
-  // the write.
+  // The state gets the new floor at once, before the runtime has stored it. If the validator set changes during that
+  // write, `isAwaitingFloor` then sees the new floor, and reports that the recovery must be repeated.
   editState(context).voteFloor = voteFloor;
   emit(context, { type: "raiseFloor", voteFloor });
 }

@@ -60,8 +60,8 @@ export function respondToStatus(context: StepContext, from: PeerId, status: Stat
 function learnIdleFrom(context: StepContext, { height, idleFrom }: Status): void {
   const { current } = context.state;
   const heights = heightsUntilIdle(context.table);
-  // A Status from a peer that is far behind counts as activity, and postpones idle mode. Adopting that peer's
-  // `idleFrom` would have no effect, because this node is already past that height.
+  // A Status from a peer that is far behind counts as activity at this node's own height, and postpones idle mode.
+  // Adopting that peer's `idleFrom` would not postpone idle mode, because this node has already reached that height.
   if (height + heights <= current.height) postponeIdle(context, current.height);
   const believed = Math.min(idleFrom, Math.max(height, current.height) + heights);
   // The capped value can be lower than this node's `idleFrom`, which must not decrease.
@@ -69,9 +69,9 @@ function learnIdleFrom(context: StepContext, { height, idleFrom }: Status): void
 }
 
 /**
- * Applies the rate limit for responses to a peer's Status. Status messages of a lower height (`behind`) and of the
- * current height (`level`) have separate limits, so that a peer that has just caught up still gets the messages that it
- * missed at the current height.
+ * Returns true if the rate limit allows a response to this peer's Status, and then counts that response. Status
+ * messages of a lower height (`behind`) and of the current height (`level`) have separate limits, so that a peer that
+ * has just caught up still gets the messages that it missed at the current height.
  */
 function mayRespond(context: StepContext, id: PeerId, peer: PeerState, kind: keyof PeerState["answeredAtMs"]): boolean {
   const { monotonicMs } = context.now;
@@ -113,8 +113,8 @@ function respond(context: StepContext, to: PeerId, status: Status): void {
 const NOTHING_SEEN = { commitment: false, proposal: false };
 
 /**
- * Sends the round's proposal, if this node has it and the peer has not seen it. Otherwise sends only the round's
- * commitment, on the same conditions.
+ * If this node has the round's proposal and the peer has not seen it, sends the proposal, which includes the
+ * commitment. Otherwise, if this node has the commitment and the peer has not seen that, sends the commitment alone.
  */
 function sendRound(
   context: StepContext,

@@ -41,8 +41,8 @@ export interface Durable {
   readonly restarted: boolean;
   /**
    * P36: true if the validator's keys come from a key file, and the validator has no final block yet. The validator
-   * then does not vote until f + 1 other validators have sent a Status, however long that takes. Those f + 1 messages
-   * show that at least one honest validator has started the chain.
+   * then does not vote until f + 1 other validators have sent a Status, however long that takes. Any f + 1 validators
+   * include an honest one, so those messages show that an honest validator has started the chain.
    */
   readonly mustHearOthers?: boolean;
   readonly revival?: Revival | undefined;
@@ -108,7 +108,7 @@ function recall(context: StepContext, message: SlotMessage): void {
 
 /**
  * The round to enter after a restart, which is the highest of these:
- * - the round in which the height starts (round 0 of its era, P43)
+ * - the round in which the height starts: round 0, unless a revival has started a new range of rounds (an era, P43)
  * - the round after the highest nullified round
  * - the highest attested round
  * - the highest round in which this validator has voted or proposed

@@ -52,9 +52,9 @@ export const isCertificateGivenUp = (state: State, certificate: Certificate): bo
   isGivenUp(state, certificate) && !(certificate.type === "attest" && certificate.height === state.revival?.height);
 
 /**
- * Forgets the decision of the current height if it was made in an earlier era than `round`. A later era means that a
- * revival has taken place, and every copy of the decided block may have been lost. If this node has the block and is
- * already storing it, the decision stays.
+ * Forgets the decision of the current height if `round` is in a later era (range of round numbers) than the deciding
+ * round. Only a revival starts a new era, and after such a revival, every copy of the decided block may have been lost.
+ * If this node has the block and is already storing it, the decision stays.
  */
 export function dropEarlierDecision(context: StepContext, round: Round): void {
   const { decision, rounds } = context.state.current;

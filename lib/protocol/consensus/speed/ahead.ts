@@ -14,8 +14,9 @@ import { recordCommitment } from "@/lib/protocol/consensus/proposal";
 import { editState, emit, type StepContext } from "@/lib/protocol/consensus/stepContext";
 
 /**
- * Starts the early commitment, if this validator is the next height's first committer. Called after this validator has
- * voted to finalize a block, because a different block is then unlikely to become final.
+ * If this validator is the committer of the next height's first round, asks the runtime for that round's commitment
+ * before the height begins. Called after this validator has voted to finalize a block, because a different block is
+ * then unlikely to become final.
  */
 export function commitEarlyForNextHeight(context: StepContext, { height, round, seat, blockId }: FinalityVote): void {
   const { table, state } = context;
@@ -50,9 +51,9 @@ const holds = ({ state, table }: StepContext, seed: Seed, { height, seat }: Chec
   seed === state.tip.seed && seat === state.seat && seat === committerOf(table, height, 0);
 
 /**
- * Call for each commitment that the runtime has proved. If it is the early commitment and its height has not begun,
- * keeps it in `state.ahead`. Returns false if the commitment must not be sent, because it was made for a previous block
- * other than the one that has become final.
+ * Returns true if a commitment that the runtime has proved may be sent. Call for each such commitment. The result is
+ * false only for an early commitment that was made for one block, when a different block has become final (see
+ * `holds`). If an early commitment's height has not begun yet, also saves the commitment in `state.ahead`.
  */
 export function settleEarlyCommitment(context: StepContext, commitment: CheckedCommitment): boolean {
   const { ahead, current } = context.state;

@@ -24,12 +24,16 @@ import {
   type StepContext,
 } from "@/lib/protocol/consensus/stepContext";
 
-/** A validator broadcasts a vote at least this often, so that its peers do not consider it absent (P31). */
+/**
+ * A validator broadcasts a vote at least this often, even if the proposer collects the votes. Peers that hear nothing
+ * from a validator consider it absent, and may give its seat to a newcomer (P31).
+ */
 const HEARD_MS = 20_000;
 
 /**
  * If a proposer fails to collect the votes this many times in a row, this validator broadcasts its votes in that
- * proposer's rounds. A proposer may never collect votes if, by its own measurements, it has no low-latency links.
+ * proposer's rounds. Such failures can go on forever: each end measures a link's latency itself, and a proposer that
+ * finds no low-latency link does not collect votes.
  */
 const UNCOLLECTED_MAX = 3;
 /**
@@ -68,7 +72,8 @@ export const hasLostCollector = (context: StepContext): boolean =>
  */
 export function voteToAll(context: StepContext): void {
   const { current } = context.state;
-  // P23: the votes are broadcast at most once per round, however often the proposer connects and disconnects.
+  // P23: this fallback runs at most once per round. Otherwise a proposer could trigger any number of broadcasts by
+  // connecting and disconnecting repeatedly.
   if (current.decision !== null || current.phase.isUncollected) return;
   editPhase(context).isUncollected = true;
   for (const vote of current.own)

@@ -2,7 +2,7 @@
  * P44: skips the rounds of silent leaders. A round's leaders are its committer and its proposer. If a validator does
  * not vote in a round that times out, its peers mark it as silent until they hear from it again. When a silent
  * validator is to lead a round, its peers vote to nullify that round at once. A validator that is down therefore costs
- * one message delay per turn, and not a whole timeout.
+ * one message delay in each round that it leads, and not a whole timeout.
  *
  * A table that is configured for teaching still waits for the deadline of round 0, so that the audience can watch that
  * round fail. Each node has its own marks, and neither leader election nor block validity depends on them.
@@ -50,8 +50,8 @@ const isForSpeed = ({ params }: ChainConfig, { alwaysSkips }: State): boolean =>
 export function isSkippingSilentLeader(table: ChainConfig, state: State): boolean {
   const { round, phase, enteredAtMs } = state.current;
   const mark = awaitedMark(table, state);
-  // If the leader was marked as silent only when the previous round failed, its vote may merely be late. This validator
-  // then waits until the clearing phase ends, because that vote can still arrive and clear the mark.
+  // If the leader got its silent mark just now, when the previous round failed, the leader's vote may merely be late.
+  // This validator then waits for the end of the clearing phase, so that the vote can arrive and remove the mark.
   if (mark === undefined || (phase.clearing && mark.markedMs >= enteredAtMs)) return false;
   return roundInEra(round) > 0 || isForSpeed(table, state);
 }
@@ -111,8 +111,9 @@ function addMark(context: StepContext, seat: Seat, round: Round): void {
   const { bySeat, current } = context.state;
   if (bySeat.silent.some((each) => each.seat === seat)) return;
   // If a validator's silent mark was cleared while it was still catching up, the validator is not marked again for
-  // `LAG_TICKS_MAX` ticks (a tick is half of `roundMs`), so that it can reach the tip. `returned` holds the tick of
-  // that clearing. A new mark would make the others stop waiting for the validator, which would fall behind again.
+  // `LAG_TICKS_MAX` ticks (a tick is half of `roundMs`), so that it can reach the tip. `returned` holds the tick at
+  // which the mark was cleared. With a new mark, this node would stop waiting for the validator, and the validator
+  // would fall behind again.
   if (tickOf(context) - (bySeat.returned?.get(seat) ?? -Infinity) <= LAG_TICKS_MAX) return;
   const [height, nowMs] = [current.height, context.now.monotonicMs];
   changeBySeat(context, { silent: [...bySeat.silent, { seat, height, markedMs: nowMs, toldMs: nowMs }] });
@@ -120,16 +121,17 @@ function addMark(context: StepContext, seat: Seat, round: Round): void {
 }
 
 /**
- * Emits a `skipped` note if the round was nullified early because of a silent leader. Call for the nullify certificate
- * of the current round. "Early" means before the midpoint between the end of the clearing phase and the deadline. A
- * later certificate shows that too few validators skipped the round, so the round counts as failed and gets no note.
+ * Emits a `skipped` note (an event for the trace and the web UI) if the round was nullified early because of a silent
+ * leader. Call when the current round gets its nullify certificate. "Early" means before the midpoint between the end
+ * of the clearing phase and the deadline. If the certificate comes after that midpoint, too few validators have skipped
+ * the round, so the round counts as failed and gets no note.
  */
 export function noteSkipped(context: StepContext, deadlineMs: number): void {
   const { table, state, now } = context;
   const { height, round, enteredAtMs } = state.current;
   if (now.monotonicMs - enteredAtMs >= (table.params.clearingMs + deadlineMs) / 2) return;
-  // The other validators may have skipped a leader that this node has not marked yet, because `markAbsent` runs only at
-  // the end of this node's own clearing phase. Such a round is reported as skipped too.
+  // Each node marks the validators that have not voted when its own clearing phase ends (`markAbsent`). Faster nodes
+  // may therefore have marked and skipped a leader that has no mark here yet. That round is reported as skipped too.
   const missed = table.params.clearingMs > 0 && hasNewMark(state) ? missedLeader(context) : null;
   const seat = awaitedMark(table, state)?.seat ?? (missed !== null && !hasVoted(state, missed) ? missed : null);
   if (seat !== null) note(context, { type: "skipped", height, round, seat });
@@ -150,16 +152,17 @@ export function unmarkSilent(context: StepContext, seat: Seat): void {
 }
 
 /**
- * If a silent validator's Status reports a height at most this far below this node's height, the validator no longer
- * counts as silent. It does not matter how long ago this node was at the reported height (see `noteLag`).
+ * If a silent validator's Status shows that it is at most this many heights behind this node, the validator no longer
+ * counts as silent, however long those heights took (see `noteLag`).
  */
 const LAG_MAX = 16;
 /**
- * A validator also stops counting as silent if its Status reports a height that this node completed at most this many
- * ticks ago, however many heights have followed. A tick is half of `roundMs`.
+ * If a silent validator's Status reports a height that this node completed at most this many ticks ago, the validator
+ * no longer counts as silent, even if it is more than `LAG_MAX` heights behind. A tick is half of `roundMs`.
  *
- * After a block sync, the height that a validator reports is two round trips old. Four ticks allow for two round trips
- * of up to `roundMs` each. A validator with a longer round trip could not meet a deadline as a leader anyway.
+ * A block sync and the Status after it take time, so the reported height is two round trips old when it arrives. Four
+ * ticks allow for two round trips of up to `roundMs` each. A validator with a longer round trip could not meet a
+ * deadline as a leader anyway.
  */
 const LAG_TICKS_MAX = 4;
 
@@ -202,10 +205,10 @@ export function noteLag(context: StepContext, seat: Seat, height: Height): void 
 }
 
 /**
- * A validator that is marked as silent still gets broadcasts for this many heights, and for at least `roundMs`. If the
- * mark was a mistake, the validator is heard again within these heights or within one round trip (less than `roundMs`).
- * If the broadcasts stopped sooner, a distant validator would have to sync before each round that it leads, and would
- * miss the deadline.
+ * A validator that is marked as silent still gets broadcasts for this many heights, and for at least `roundMs`. That is
+ * long enough to hear from a validator that was marked by mistake, because a round trip takes less than `roundMs`. If
+ * the broadcasts stopped sooner, a distant validator would have to sync before each round that it leads, and would miss
+ * the deadline.
  */
 const LIVE_HEIGHTS = 4;
 

@@ -19,7 +19,8 @@ const OCCASIONS: readonly Occasion[] = ["entry", "half", "deadline"];
 
 /**
  * True if this validator is one of the `NOTIFIERS` validators that send an update (a Status or a certificate) to the
- * validator `other`. The senders rotate as `turn` increases, so that delivery does not depend on any one link.
+ * validator `other`. `turn` is a number that the caller derives from the height and, for some updates, from the round
+ * and the `Occasion`. The senders rotate as `turn` increases, so that delivery does not depend on any one link.
  */
 export function isToNotify({ state, table }: StepContext, other: Seat, turn: number): boolean {
   const seats = table.validators.length;
@@ -28,8 +29,9 @@ export function isToNotify({ state, table }: StepContext, other: Seat, turn: num
 }
 
 /**
- * Sends an update to all observers and to a subset of the validators. The subset rotates with each occasion, so that
- * successive updates reach every validator. At a small table, or if this node is an observer, broadcasts the update.
+ * Sends an update to all observers and to a subset of the validators. The subset changes with the height, the round and
+ * the point in the round (`occasion`), so that successive updates reach every validator. At a small table, or if this
+ * node is an observer, broadcasts the update.
  */
 export function shareWithPeers(
   context: StepContext,
