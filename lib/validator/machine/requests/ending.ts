@@ -63,15 +63,16 @@ export function endOvertaken(node: NodeState, since: Height): void {
     if (request.type !== "motion") return false;
     const { motion } = request;
     const corrects = seating.requests.motions.get(requestIdOf(request))?.corrects ?? [];
-    // A motion normally ends once the table has the values that it asks for. A correction is the exception. Example:
-    // this validator has signed a change from A to B, and its operator then asks for A again. The table still has A,
-    // but the change to B may yet become final. The correction therefore stays until the validator set changes.
+    // A motion normally ends once the table has the values that it asks for. The exception is a motion that corrects an
+    // amendment that this validator has already signed. Example: the validator has signed a change from A to B, and its
+    // operator then asks for A again. The table still has A, but the change to B may yet become final. The motion for A
+    // therefore stays until the validator set changes.
     if (isFulfilled(node, motion)) return corrects.length === 0 || newer.length > 0;
     if (motion.type === "remove") return newer.some(({ seats }) => !hasKey(seats, motion.key));
-    // A final amendment of the same parameter should end the motion. If `seen` is null, this node cannot tell whether a
-    // change after `since` was such an amendment. If the table has ever been amended, the node then ends the motion
-    // after any change, to be safe. Comparing the old and new parameters is not enough, because some amendments leave
-    // them equal, such as one that revokes a key that was not listed.
+    // The motion should end if an amendment of the same parameter has become final after height `since`. If `seen` is
+    // null, this node does not know which changes became final. To be safe, it then ends the motion if there was any
+    // change and the table has ever been amended. Comparing the old and new parameters would not be enough, because
+    // some amendments leave them equal, such as one that revokes a key that was not listed.
     if (seen === null) return newer.length > 0 && table.isAmended === true;
     if (corrects.includes(changeIdOf(table.networkId, seen))) return false;
     return seen.type === "amend" && sharesSubject(seen.amendment, motion.amendment);
@@ -80,8 +81,8 @@ export function endOvertaken(node: NodeState, since: Height): void {
 }
 
 /**
- * Returns the change that has led from the set at height `since` to the current set. Returns null if there were several
- * changes, or if this node lacks the change's block.
+ * If exactly one change separates the validator set at height `since` from the current set, returns that change.
+ * Returns null otherwise, or if this node no longer has the change's block in memory.
  */
 function soleChangeSince(node: NodeState, since: Height): TableChange | null {
   const { table } = node;

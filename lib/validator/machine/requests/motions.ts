@@ -135,10 +135,10 @@ export function obstacleOf(context: Pick<Context, "node" | "features">, motion: 
 }
 
 /**
- * Submits the approved change if it is this validator's turn, which is when tip height mod n equals its seat. Taking
- * turns means that the log normally gets only one copy of the change. Every seat gets a turn, not only the seats that
- * claim to support the motion, because a faulty validator can lie about its support. If the change became final without
- * taking effect, it is submitted again.
+ * Submits the approved change if it is this validator's turn to submit, that is, if the tip's height mod n equals its
+ * seat. The validators take turns so that the log normally gets only one copy of the change. Every seat gets a turn,
+ * not only the seats that claim to support the motion, because a faulty validator can lie about its support. If the
+ * change became final without taking effect, it is submitted again.
  */
 function submitInTurn(context: Context, open: MotionChange): void {
   const { node } = context;
@@ -146,7 +146,8 @@ function submitInTurn(context: Context, open: MotionChange): void {
   const { height } = core.tip;
   if (open.approvals.size < table.q || open.lookedAt === height) return;
   open.lookedAt = height;
-  // P14: leave idle mode. An idle table makes one block a minute, so each validator's turn would last a minute.
+  // P14: leave idle mode, in which the table makes one block a minute. Only one validator may submit the change at each
+  // height, so in idle mode every validator that fails to submit would delay the change by a minute.
   leaveIdleMode(context);
   if (height % table.n !== core.seat || isChangePending(node, open.txId)) return;
   if (!hasApprovedChange(node)) open.txId = submitIfApproved(context, open, SALT_BYTES);

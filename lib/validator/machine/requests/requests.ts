@@ -42,8 +42,8 @@ function validateMotionRequest(node: NodeState, motion: Motion): string | undefi
   const replaced = replacedBy(node, { type: "motion", motion });
   const isPresent = isFulfilled(node, motion);
   const isReversal = isPresent && correctedBy(node, motion).length > 0;
-  // A motion that asks for the table's current values would change nothing. Accept it anyway if it replaces earlier
-  // requests, because an operator can withdraw those requests in this way.
+  // If the table already has the values that the motion asks for, the motion would change nothing. Accept it anyway if
+  // it replaces earlier requests, because an operator can withdraw those requests by asking for the current values.
   if (isPresent && !isReversal && replaced.length > 0) return undefined;
   const { motions } = node.seating.requests;
   const error = isReversal ? undefined : validateMotion(node, motion);
@@ -99,9 +99,9 @@ function announceStanding(context: Context): void {
   const { requests } = node.seating;
   const { told, vouchNews } = requests;
   const standing = standingOf(node);
-  // Skip an unchanged standing, unless the rate limit has delayed an announcement (`isVouchHeld`). Suppose that the
-  // vouches changed from A to B and back to A during the delay. A peer that connected in between has received B, and
-  // must be told A.
+  // Send nothing if the standing equals the last one that was broadcast (`told`). Make an exception if the rate limit
+  // has delayed a broadcast (`isVouchHeld`): the vouches may have changed from A to B and back to A during the delay. A
+  // peer that connected in between has then received B, and must be told A.
   if (!requests.isVouchHeld && (told === null ? isBlank(standing) : isSame(standing, told))) return;
   requests.isVouchHeld = false;
   if (told !== null && isSame({ ...standing, vouched: told.vouched }, told)) {

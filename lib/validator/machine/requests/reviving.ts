@@ -54,8 +54,8 @@ export function lostUntilOf(node: NodeState): Height {
 }
 
 /**
- * Returns the revival that binds this validator, because the validator has promised the revival's plan or already votes
- * under it. Returns null if there is none. A revival at height h is returned until block h + 2 is final, because a peer
+ * Returns the revival whose plan this validator has promised to follow, or under which it already votes; null if there
+ * is none. If the revival was at height h, the function keeps returning it until block h + 2 is final, because a peer
  * that is one height behind still needs to hear of the revival.
  */
 export const boundOf = ({ core: { revival, tip } }: NodeState): Revival | null =>
@@ -98,9 +98,9 @@ function lackOf(node: NodeState, without: readonly PublicKey[], tolerated: numbe
   const lost = seats.filter((seat) => (linked.get(seat)?.lostUntil ?? 0) > core.current.height);
   const absent = seats.filter((seat) => !linked.has(seat));
   const others = seats.filter((seat) => linked.has(seat) && !lost.includes(seat));
-  // Validators can vote together only if they start this height in the same round. Find each validator's starting
-  // round. It is 0 without a revival, and the revival's round if the validator has resumed voting after a revival. It
-  // is null if a revival keeps the validator from voting.
+  // Validators can vote together only if they start this height in the same round, so collect each validator's first
+  // round in `starts`. The entry is 0 if the validator is in no revival, the revival's round if the validator has
+  // resumed voting after a revival, and null if a revival keeps the validator from voting.
   const revivalOf = (seat: Seat) => revivalAt({ revival: linked.get(seat)?.bound ?? undefined }, core.current.height);
   const starts = others.map((seat) => {
     const revival = revivalOf(seat);
@@ -190,14 +190,14 @@ export function requestRevival({ node, now }: Context, without: readonly PublicK
 }
 
 /**
- * The step by which a revival may jump ahead in rounds. A height has a finite number of rounds, and a validator that
- * has promised to continue in some round never goes back. Without a limit, one false report could use up all rounds.
- * The value sets three limits:
+ * Limits how many rounds a revival may skip. A height has a finite number of rounds, and a validator that has promised
+ * to continue in some round never returns to an earlier one. Without a limit, one participant could use up all rounds
+ * by reporting a very high round. The value is used in three ways:
  * - Each time the operator requests a revival, the highest round that this validator may promise rises by this value.
  * - The last rounds of a height stay reserved: this many for each validator that the operators could still name as
  *   absent. A faulty validator therefore cannot use up the rounds that a later revival without it would need.
- * - Each request also raises the highest era (range of round numbers) that the validator may promise by this value.
- *   That limit counts from the validator's current era, or from the era that its clock gives if that is later.
+ * - Each request also adds this value to the number of eras (ranges of round numbers) that the validator may skip. The
+ *   eras are counted from the validator's current era, or from the era for the present time if that is later.
  */
 const ROUNDS_PER_REQUEST = 256;
 
@@ -244,9 +244,9 @@ export interface Plan {
   readonly id: string;
   readonly round: Round;
   /**
-   * The finality vote with the highest round in the participants' reports. If the revival may lose blocks, a vote
-   * counts only if its voter has the block. The revived table finalizes this vote's block, unless the vote's round was
-   * nullified.
+   * The reported finality vote with the highest round; null if there is none. The revived table finalizes this vote's
+   * block, unless the vote's round was nullified. If so few participants still have their stored votes (`survivors`)
+   * that the revival may lose final blocks, a vote is considered only if its voter has the block.
    */
   readonly vote: RevivalReport["vote"];
   readonly survivors: number;
@@ -271,11 +271,11 @@ export function planOf(node: NodeState, standings: readonly RevivalStanding[]): 
 }
 
 /**
- * Returns the era (range of round numbers) for the present time, by the median of the participants' clocks. A report's
- * `nonce` is the time at which the operator requested the revival.
+ * Returns the era (range of round numbers) that belongs to the median of the times at which the participants' operators
+ * requested the revival. Each report holds that time in `nonce`.
  *
- * A new era must be later than the era of every earlier revival. The reports alone cannot ensure that, because every
- * store that knew of an earlier revival may have been lost. The clocks have advanced regardless.
+ * A new era must be later than the era of every earlier revival. The reported rounds alone cannot ensure that, because
+ * every store that knew of an earlier revival may have been lost. Clocks keep advancing even if stores are lost.
  */
 function eraByClocks(reports: readonly RevivalReport[]): number {
   const times = reports.map(({ nonce }) => nonce).sort((a, b) => a - b);
@@ -309,11 +309,11 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   const standings = [...participantsOf(node, own).values()];
   if (!standings.every((each) => each !== null)) return;
   const plan = planOf(node, standings);
-  // The plan may have changed since this validator promised it:
+  // The plan may have changed since this validator promised to follow it:
   // - If an operator has made a new request, peers may already have voted under the old plan. Rebuild this validator's
-  //   report.
-  // - If only a report has changed, no peer can have voted under the old plan. Keep this validator's report, because
-  //   rebuilding it would change the plan again, and the reports might never settle.
+  //   report (`refresh`), which also clears the record of which plan it has promised.
+  // - If only a participant's report has changed, no peer can have voted under the old plan. Keep this validator's
+  //   report, because rebuilding it would change the plan again, and the reports might never settle.
   if (hasOtherRequests(own, plan)) return refresh(node, own);
   if (!isPossible(node, plan, standings.length) || !isEraPossible(context, own.report, plan, standings)) return;
   if (standings.some((each) => hasOtherRequests(each, plan))) return;
@@ -350,9 +350,9 @@ function isPossible({ core: { current }, seating, table }: NodeState, { round, v
 /**
  * True if this validator may enter the era (range of round numbers) in which the revival plan continues.
  *
- * If more than n − q participants (`survivors`) still have their stored votes, the revival starts no new era. The
- * plan's era can then be later than this validator's only if the validator has missed an earlier revival. More than f
- * participants must report that era, so that at least one of them is honest.
+ * If more than n − q participants (`survivors`) still have their stored votes, the revival starts no new era. If the
+ * plan's era is nevertheless later than this validator's, the validator must have missed an earlier revival. It then
+ * enters that era only if more than f participants report the era, because at least one of them is honest.
  */
 function isEraPossible(
   { node, now }: Context,
@@ -365,9 +365,9 @@ function isEraPossible(
   if (era <= eraOf(own.round)) return true;
   if (plan.survivors > table.n - table.q)
     return all.filter(({ report }) => eraOf(report.round) === era).length > table.f;
-  // The new era may be at most `reach` eras ahead of this validator's clock or of its current era, whichever is later.
-  // An era that the validator has promised but not entered does not count. Otherwise a faulty validator could push the
-  // limit further with each new report.
+  // The new era must be less than `reach` eras after a base: the era that this validator is in, or the era for the
+  // present time if that is later. An era that the validator has only promised to enter is never the base. Otherwise a
+  // faulty validator could push the limit further with each new report.
   return era < Math.min(Math.max(eraOf(core.current.round), eraAt(now.wallMs)) + seating.requests.reach, ERAS_MAX);
 }
 

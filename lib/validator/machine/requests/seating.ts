@@ -86,9 +86,9 @@ export function onAsk(context: Context, from: PeerId | null, message: Extract<Se
   keepAsk(node, { id, change, consent, approvals: new Map(), ...(isQuiet && { isQuiet }) });
   if (!isQuiet) {
     sendTo(context, othersThan(context, from), message);
-    // Leave idle mode (one block a minute), because a newcomer must wait several blocks for its approval. The call
-    // postpones the start of idle mode, and sends a Status to every peer. So skip the call if idle mode is already
-    // postponed as far as possible.
+    // A newcomer must wait several blocks for its approval, so keep the table out of idle mode (one block a minute).
+    // `leaveIdleMode` postpones the start of idle mode, but also sends a Status to every peer. To save those messages,
+    // skip the call if idle mode is already postponed as far as possible.
     if (node.core.idleFrom < node.core.current.height + heightsUntilIdle(node.table)) leaveIdleMode(context);
   }
   reportStandIns(context);
@@ -126,7 +126,8 @@ export function onApproval(context: Context, from: PeerId | null, id: ChangeId, 
 /** Approves every pending seat request that now meets the conditions for approval, and schedules the next check. */
 export function reviewAsks(context: Context): void {
   const { node, out } = context;
-  // A validator set change can alter whether the connected peers form a quorum, even if no link has changed.
+  // This validator tracks absent validators only while it is connected to a quorum. Check that condition again, because
+  // a validator set change can alter it even if no link has opened or closed.
   updateAbsenceWatch(node, context.now.monotonicMs);
   for (const ask of node.bySeat.asks.values()) {
     const kind = approvalKindFor(context, ask);
@@ -136,8 +137,9 @@ export function reviewAsks(context: Context): void {
   }
   renewOwnAsk(context);
   renewRemoval(context);
-  // If the table replaces absent validators (`awayMs` is set), keep the timer running even with no pending request.
-  // The absence check treats a long gap between inputs as a paused process, and the timer prevents such gaps.
+  // If the table replaces absent validators (`awayMs` is set), keep the `seating` timer running even with no pending
+  // request. Without the timer, a long time could pass between two inputs, and absence.ts would wrongly conclude that
+  // this process had been suspended.
   const isIdle = node.bySeat.asks.size === 0 && !node.table.params.awayMs && requestsOf(node.seating).length === 0;
   if (node.seating.timerScheduled || isIdle) return;
   node.seating.timerScheduled = true;
@@ -278,8 +280,9 @@ export function onLeave(context: Context, successor: PublicKey | null): void {
   seating.leaving = { successor };
   noteRequests(seating, { type: "leave", successor });
   for (const [key, scope] of seating.vouches) if (scope === seat && key !== successor) seating.vouches.delete(key);
-  // If the user has asked for this seat's removal before, `own` still holds that seat request. Drop the request,
-  // because this node would otherwise submit the removal once it is approved.
+  // If the user's earlier decision was to remove this seat, `seating.own` still holds the removal request. Drop that
+  // request. Otherwise this node would submit the removal once it is approved, even if the user has now named a
+  // successor.
   seating.own = null;
   if (successor !== null) invite(context, successor, seat);
   const ask = successor === null ? askForRemoval(node, seat) : null;

@@ -80,9 +80,9 @@ export function onInvite(context: Context, from: PeerId, seat: Seat): void {
 }
 
 /**
- * Creates or renews this node's seat request. Also submits the change that the request asks for, if the change is
- * approved and one of these holds:
- * - The submission was delayed until this node had downloaded the old blocks (historyHold.ts).
+ * Creates or renews this node's seat request. If the existing request has enough approvals, also submits its validator
+ * set change. The change is normally submitted as soon as it is approved, so submitting it here matters in two cases:
+ * - The node had to postpone the submission until it had downloaded the old blocks (historyHold.ts).
  * - An earlier submission became final without effect, because it was not the first transaction in its block.
  */
 export function renewOwnAsk(context: Context): void {
@@ -183,7 +183,7 @@ function provesUnseated({ node, out }: Context): boolean {
   const { seating, table, core } = node;
   if (!seating.mayHaveVoted) return true;
   if ([...node.bySeat.reported.values()].filter((height) => height <= core.tip.height).length < table.q) return false;
-  // Wait for the write in progress, because it may contain a change that gives this key a seat.
+  // If final blocks are being written, wait for that write, because one of the blocks may give this key a seat.
   if (node.finalized.writing !== null) return false;
   seating.mayHaveVoted = false;
   out.push({ type: "write", batch: { forgot: false }, vote: null, purpose: { type: "nothing" } });

@@ -30,8 +30,8 @@ import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 
 /**
- * If an answer is still not final this many heights after it was signed, the validator resends it. Further resends back
- * off: each comes when the answered block is twice as many heights old as at the previous resend.
+ * If an answer is still not final this many heights after it was signed, the validator resends it. After that, the
+ * validator resends the answer each time the age of the answered block, measured in heights, has doubled.
  */
 const RESEND_HEIGHTS = 4;
 
@@ -51,10 +51,10 @@ export function restoreAnswering({ node, out }: Context): void {
 }
 
 /**
- * Records that this validator may owe answers to blocks that it skipped when it jumped ahead to a recent block (the
- * anchor). The validator cannot download those blocks. Sets `lostHeight` to the newest skipped height at which the
- * validator had a seat, and for which answers still count. Call this function after the node has applied the validator
- * set changes up to the anchor.
+ * Records that this validator may owe answers (key shares) for blocks that it skipped and can never download, because
+ * it has restarted its log at a recent block (the anchor). Sets `lostHeight` to the newest skipped height at which the
+ * validator had a seat, unless that height is too old to answer. Call this function after the node has applied the
+ * validator set changes up to the anchor.
  */
 export function oweBelowAnchor({ node }: Pick<Context, "node">, anchor: Height, tip: Height): void {
   if (!mayAnswer(node)) return;
@@ -91,8 +91,8 @@ export function oweFinal({ node }: Context, blocks: readonly StoredBlock[]): voi
 }
 
 /**
- * Forgets the answers to blocks below height `from`, and removes those answers from the mempool. This must happen
- * before this validator builds its next block, because the answers would be too late to count in that block.
+ * Forgets the answers to blocks below height `from`, and removes those answers from the mempool. The deadline for
+ * answering those blocks has passed, so call this function before the validator builds its next block from the mempool.
  */
 function dropAnswersBelow({ answering: { recent, dropped }, pool }: NodeState, from: Height): void {
   for (const [id, height] of dropped) if (height < from) dropped.delete(id);
@@ -162,9 +162,10 @@ export function onAnswering(context: Context, input: AnsweringInput): readonly H
   if (owed === undefined) return [];
   answering.owed.delete(height);
   if (answers === null) return markUnseen(node, height, height + 1).map((unread) => unread.height);
-  // Every honest validator splits its shares for a block into the same number of answers, so record this validator's
-  // count as `answersEach`. Do not record the count if these answers cover only some of the block's envelopes. That
-  // happens after a restart, when the validator skips the envelopes for which its answers are already final.
+  // Record in `answersEach` how many answer transactions this validator needed for the block. Every honest validator
+  // needs the same number, so the number shows when another validator has answered the whole block. Record nothing if
+  // these answers cover only some of the block's envelopes. That happens after a restart, when the validator skips the
+  // envelopes for which its answers are already final.
   const block = recentBlock(node, height);
   if (owed.txIds.length === block.envelopes) block.answersEach = answers.length;
   const ids = answers.map((tx) => {
@@ -177,17 +178,17 @@ export function onAnswering(context: Context, input: AnsweringInput): readonly H
 }
 
 /**
- * Asks the store whether these answers are already final. An answer may be final if this validator also signed it
- * before a crash, and a block must not repeat a final transaction (P20).
+ * Asks the store whether these answers are already final, because a block must not repeat a final transaction (P20).
+ * Even a newly signed answer may be final, if this validator signed and sent the same answer before a crash.
  */
 function lookUp({ node, out }: Context, ids: readonly TxId[]): void {
   if (ids.length > 0) out.push({ type: "lookUp", ids, purpose: { type: "answers", tip: node.core.tip.height } });
 }
 
 /**
- * Handles the store lookup of this validator's answers. If an answer is not final yet, adds it to the mempool, in the
- * queue (lane) for this validator's answers. Sends the whole transactions to the other validators immediately, instead
- * of announcing their IDs.
+ * Handles the store's response to {@link lookUp}. Adds each of this validator's answers that is not final yet to the
+ * mempool's queue (lane) for its own answers. Then sends those answers to the other validators at once, as whole
+ * transactions instead of announcing their IDs.
  */
 export function onAnswersLookedUp(context: Context, ids: readonly TxId[], places: readonly (TxPlace | null)[]): void {
   const { node } = context;
@@ -219,8 +220,8 @@ export function pumpAnswering(context: Context, hasAdvanced: boolean): void {
   const { answering } = node;
   if (hasAdvanced) age(context);
   if (answering.isWorking || answering.owed.size === 0) return;
-  // Pick the oldest block whose answers still count at the height that sync is heading for. A validator that is
-  // catching up thus spends no time on answers that would come too late.
+  // Pick the oldest block that can still be answered once this node has caught up to height `sync.goal`. A validator
+  // that is catching up thus spends no time on answers that would miss their deadline.
   const from = firstAnswerable(node.sync.goal);
   const height = Math.min(...[...answering.owed.keys()].filter((each) => each >= from));
   const owed = answering.owed.get(height);

@@ -45,8 +45,8 @@ function respond(context: Context, { input: { type }, height }: Handled): void {
   const { node } = context;
   if (!node.table.params.sealedMax) return;
   pumpAnswering(context, node.core.tip.height > height);
-  // Only these inputs can end a proposer's wait for answers, because only they add to the mempool or finish the work on
-  // an answer.
+  // A proposer may be delaying its block until more answers (validators' key shares) arrive. Check again only after
+  // these inputs, because no other input adds to the mempool or delivers this validator's newly signed answers.
   const mayEndWait = type === "lookedUp" || type === "written" || type === "envelopesAnswered";
   if (node.answering.isAwaited && mayEndWait) resumeBuild(context);
 }

@@ -33,8 +33,9 @@ export interface Admission {
   /** The number of store lookups in progress. */
   lookUps: number;
   /**
-   * The number of store lookups that the next write of submissions waits for. Each request is first looked up to see
-   * whether its transactions are already final. By waiting, requests that arrive together share one write.
+   * The number of store lookups that must finish before the node next writes submissions to disk. A lookup checks
+   * whether a request's transactions are already final. The write waits so that requests that arrive together can share
+   * it.
    */
   awaited: number;
   /**
@@ -77,9 +78,9 @@ export interface Request {
   open: number;
   isLookedUp: boolean;
   /**
-   * Matters only for a retry. True if the node has checked every log entry from `retryFrom` on, and so knows whether
-   * the first attempt became final. The request's store lookup checks the existing entries, and the node checks each
-   * later block when that block becomes final.
+   * True if the node has searched every log entry from `retryFrom` on for the request's transactions, and so knows
+   * whether the client's first attempt became final. The request's store lookup searches the existing entries, and the
+   * node searches each later block when that block becomes final. Used only if `retryFrom` is set.
    */
   isCovered: boolean;
 }

@@ -7,7 +7,7 @@ import type { BlockId, Height, PublicKey, Seat, TxId } from "@/lib/protocol/chai
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 
 export interface Answering {
-  /** The final blocks with envelopes that this validator has not signed answers to yet. */
+  /** The final blocks for which this validator has yet to sign answers (transactions with its key shares). */
   readonly owed: Map<Height, Owed>;
   /** The signed answers that are not final yet, by transaction ID. */
   readonly signed: Map<TxId, Signed>;
@@ -22,14 +22,14 @@ export interface Answering {
    */
   lostHeight: Height | null;
   /**
-   * What this node knows about each recent final block. A block is recent while a new answer to the block would still
-   * count (sealing/rules/answerLanes.ts).
+   * What this node knows about the envelopes and answers of each recent final block. A block is recent until the
+   * deadline for answering it has passed (`firstAnswerable` in sealing/rules/answerLanes.ts).
    */
   readonly recent: Map<Height, RecentBlock>;
   /**
-   * The answers that were still pending when the node skipped ahead to an anchor block and emptied its mempool. An
-   * answer in `recent` normally counts as final once it has left the mempool. These answers were discarded instead,
-   * and may not be final. Maps each answer's ID to the height of the answered block.
+   * The answers that the node discarded with its mempool when it skipped ahead to a recent block (an anchor). Maps each
+   * answer's ID to the height of the answered block. These answers may not be final, whereas any other answer in
+   * `recent` counts as final once it has left the mempool.
    */
   readonly dropped: Map<TxId, Height>;
   /** True while an `answerEnvelopes` effect runs. Only one runs at a time. */
@@ -40,9 +40,9 @@ export interface Answering {
    */
   isAwaited: boolean;
   /**
-   * The backoff for proposing a validator set change; null before the first attempt. Such a proposal can fail if
-   * answers are still missing (sealing/rules/proposing.ts). This validator may try again at height `from`. After that
-   * attempt, it waits for another `pause` heights.
+   * The backoff for proposing a validator set change; null before the first attempt. Validators whose own answers are
+   * not final yet may refuse such a proposal (sealing/rules/proposing.ts). This validator may propose the change again
+   * at height `from`. After that attempt, it waits for another `pause` heights.
    */
   retry: { readonly from: Height; readonly pause: number } | null;
 }
@@ -55,7 +55,10 @@ export interface RecentBlock {
    * signed its own answers, from which it takes the number.
    */
   answersEach: number | null;
-  /** The IDs of the answers with a valid signature, by signer. Each answer is in the mempool, dropped or final. */
+  /**
+   * The IDs of the block's answers that have a valid signature, by signer. Each of these answers is in the mempool, is
+   * final, or is listed in `Answering.dropped`.
+   */
   readonly answers: Map<PublicKey, Set<TxId>>;
 }
 
@@ -63,7 +66,7 @@ export interface Owed {
   readonly blockId: BlockId;
   /** This validator's seat in the set that decided the block. */
   readonly seat: Seat;
-  /** The envelopes to answer, in the order of the block. */
+  /** The IDs of the envelopes (encrypted transactions) that need this validator's key shares, in block order. */
   readonly txIds: readonly TxId[];
   /** The transactions of `txIds`; null if they must be read from the store. */
   envelopes: readonly Transaction[] | null;
@@ -93,13 +96,13 @@ export interface SeatAt {
 }
 
 export type AnsweringInput =
-  /** `answers` is null if the block could not be read from the store. */
+  /** The result of `answerEnvelopes`. `answers` is null if the block could not be read from the store. */
   | { readonly type: "envelopesAnswered"; readonly height: Height; readonly answers: readonly Transaction[] | null }
   | {
       readonly type: "unansweredFound";
       /**
-       * The requested blocks that the store has. `txIds` lists a block's unanswered envelopes, and is empty if the
-       * validator owes no answer.
+       * The blocks that `findUnanswered` asked about and that the store has. `txIds` lists a block's unanswered
+       * envelopes, and is empty if this validator has nothing left to answer in that block.
        */
       readonly blocks: readonly {
         readonly height: Height;
@@ -124,8 +127,9 @@ export const createAnswering = (): Answering => ({
 });
 
 /**
- * True if this validator knows that it has signed all the answers that it owes, and each answer is final or is listed
- * in `proposed`, the transaction IDs of a proposed block.
+ * True if this validator is certain that it has no block left to answer, and each of its answers is final or is in
+ * `proposed`.
+ * @param proposed the transaction IDs of a proposed block
  */
 export const hasAnswered = ({ owed, signed, unseen, lostHeight }: Answering, proposed: readonly TxId[] = []): boolean =>
   owed.size === 0 &&

@@ -28,15 +28,16 @@ const BLOCK_TXS_FIRST = 4 * BLOCK_TXS_MIN;
  */
 const FIRST_SEATS = 4;
 /**
- * The fraction of `roundMs` that a block's size may add to a round. With 0.4 and a round of 1 s, a full block may take
- * 400 ms longer than a small block. The rest of the round is a safety margin, because under load one block in ten takes
- * twice the usual time.
+ * The fraction of `roundMs` that a block's size may add to a round. With 0.4 and a round of 1 s, a block at the size
+ * limit may take 400 ms longer than a small block. The rest of the round is a safety margin, because under load one
+ * block in ten takes twice the usual time.
  */
 const ROUND_SHARE = 0.4;
 /**
- * The factor by which the per-block transaction limit grows after a full block is finalized in time. The factor is
- * small because raising the limit adds load in two ways. Blocks get larger, and the node accepts more client
- * transactions, since its cap on pending transactions is a multiple of the per-block limit (mempool/transactions.ts).
+ * The factor by which the per-block transaction limit grows after a block that reached the limit is finalized in time.
+ * The factor is small because raising the limit adds load in two ways. Blocks get larger, and the node accepts more
+ * client transactions, since its cap on pending transactions is a multiple of the per-block limit
+ * (mempool/transactions.ts).
  */
 const GROWTH = 1.2;
 /**
@@ -106,10 +107,9 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   const txs = txsNow(node);
   if (txs >= maxBlockTxs) return maxBlockBytes;
   const failed = roundInEra(core.current.round) - core.current.leaderless;
-  // The byte limit is normally `BYTES_PER_TX` for each of the `txs` transactions. A table with long rounds has time for
-  // more bytes, so the byte limit assumes at least `assumed` transactions. That number is the initial transaction limit
-  // times the round's length in seconds, halved for each failed round. It is 0 if slow blocks have cut `txsMax` below
-  // the initial limit.
+  // The byte limit is normally `txs * BYTES_PER_TX`. A table with long rounds has time to send more bytes, so `assumed`
+  // replaces `txs` in that product if it is larger. `assumed` is the initial transaction limit times the round's length
+  // in seconds, halved for each failed round. It is 0 if slow blocks have cut `txsMax` below the initial limit.
   const first = firstSize(table);
   const assumed = node.blocks.txsMax < first ? 0 : Math.floor((first * table.params.roundMs) / 1_000 / 2 ** failed);
   const largest = maxTxBytes + BYTES_PER_TX;
@@ -120,8 +120,8 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
 
 /**
  * Returns a block's size, measured in transactions: its transaction count or its bytes divided by `BYTES_PER_TX`,
- * whichever is larger. If the block has too few bytes left under the limit `sizeMax` for another transaction as large
- * as its largest, the block counts as full, and the result is at least `sizeMax`.
+ * whichever is larger. If a second copy of the block's largest transaction would take the block beyond
+ * `sizeMax * BYTES_PER_TX` bytes, the block counts as having reached the limit, and the result is at least `sizeMax`.
  */
 function sizeOf({ txCount }: Header, body: readonly Transaction[], sizeMax: number): number {
   let [bytes, largest] = [0, 0];
@@ -144,7 +144,10 @@ export function sizeAfter(table: ChainConfig, sizeMax: number, txs: number, took
   return Math.min(params.maxBlockTxs, Math.ceil((sizeMax === firstSize(table) ? txs : sizeMax) * GROWTH));
 }
 
-/** Updates the limit after a block was finalized by the votes of `round`. */
+/**
+ * Adapts the limit on transactions per block (`txsMax`) to the time that a block took to finalize.
+ * @param round the round whose votes finalized the block
+ */
 export function adaptSize(
   node: Sizing,
   header: Header,
@@ -158,7 +161,7 @@ export function adaptSize(
   const { current } = node.core;
   const tookMs = nowMs - current.enteredAtMs;
   const proposer = current.rounds.get(round)?.received?.proposal.seat ?? header.proposer;
-  // The proposer of an empty block first waited for transactions, so that wait is subtracted.
+  // Before it proposes an empty block, a proposer waits `idleMs` for transactions. Subtract that time from the sample.
   if (header.txCount === 0) noteSmallBlock(node, proposer, tookMs - idleMs(table, current));
   else if (txs <= BLOCK_TXS_MIN && node.blocks.isBacklogged) noteSmallBlock(node, proposer, tookMs);
   const size = sizeAfter(table, txsMax, txs, tookMs - smallBlockMs(node));
@@ -193,19 +196,19 @@ function shrink(node: Sizing, slow: SlowBlock): void {
   const fitting = node.table.f === 0 ? slow.fitting : fittingWithoutAnyOne(blocks);
   const isConfirmed = fitting < node.blocks.txsMax;
   if (isConfirmed) node.blocks.txsMax = fitting;
-  // One faulty leader may have delayed all the slow blocks, so their size may not be the cause. Lower the limit only
-  // slightly (by at most the factor `GROWTH`), and only for the first slow block.
+  // Otherwise a single faulty leader may have delayed all the slow blocks, so their size may not be the cause. Lower
+  // the limit only slightly (by at most the factor `GROWTH`), and only if this is the first slow block in the list.
   else if (blocks.length === 1) node.blocks.txsMax = Math.max(slow.fitting, Math.ceil(node.blocks.txsMax / GROWTH));
-  // If the limit was cut because no faulty leader alone can explain the slow blocks, keep only the newest slow block.
-  // With an empty list, the next slow block would count as the first again, so one faulty leader could lower the limit
-  // once more through the branch above.
+  // After a sharp cut (`isConfirmed`), forget all slow blocks but the newest. If the list were left empty, the next
+  // slow block would be the first in the list again, and one faulty leader could lower the limit once more through the
+  // `else` branch above.
   node.bySeat.slowBlocks = isConfirmed ? [{ ...slow, fitting: node.blocks.txsMax }] : blocks;
 }
 
 /**
  * Returns a block size limit that one faulty validator cannot force down. Any leader may be the faulty one, so the
- * function computes one limit for each leader: the lowest size estimate (`fitting`) among the slow blocks that this
- * validator did not lead. The result is the highest of these limits, or infinity if one validator led all the blocks.
+ * function computes one limit for each leader: the lowest size estimate (`fitting`) among the slow blocks in which that
+ * leader had no part. The result is the highest of these limits, or infinity if one validator led all the blocks.
  */
 function fittingWithoutAnyOne(blocks: readonly SlowBlock[]): number {
   const without = (seat: Seat): number =>

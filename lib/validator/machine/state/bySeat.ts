@@ -17,8 +17,8 @@ export interface BySeat {
    */
   readonly reported: Map<Seat, Height>;
   /**
-   * The blocks that took too long to finalize, oldest first. The list is cleared when a full block is finalized in time
-   * (blockSize.ts).
+   * The blocks that took too long to finalize, oldest first. The list is cleared when a block that reached the size
+   * limit is finalized in time (blockSize.ts).
    */
   slowBlocks: readonly SlowBlock[];
   /** The time that each proposer's recent small blocks have taken, which is mostly network delay (blockSize.ts). */

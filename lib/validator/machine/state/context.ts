@@ -38,7 +38,10 @@ export interface Feature {
   readonly onSetChanged?: (context: Context, before: ChainConfig) => void;
   /** The steps to run after every input. The consensus core processes its queued inputs after each step. */
   readonly onHandled?: readonly ((context: Context, handled: Handled) => void)[];
-  /** True while the feature waits for time to pass, so that the retry timer must run. */
+  /**
+   * Returns true while the feature waits for a deadline. The node then keeps its `retry` timer running, so that the
+   * feature's `onHandled` steps run even if no other input arrives.
+   */
   readonly isWaiting?: (node: NodeState) => boolean;
   /**
    * Returns the height from which pruning must keep blocks for this feature. If `isShort` is true, storage is running

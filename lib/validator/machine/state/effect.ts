@@ -168,7 +168,10 @@ export type LookUpPurpose =
   | { readonly type: "block"; readonly blockId: BlockId }
   | ({ readonly type: "range" } & RangeId);
 
-/** A peer's transactions on their way into the mempool, with the IDs to look up. */
+/**
+ * Transactions that a peer has sent and that are not in the mempool yet. The node asks the store whether their `ids`
+ * are already final.
+ */
 export interface Delivery {
   readonly ids: readonly TxId[];
   readonly purpose: Extract<LookUpPurpose, { type: "deliver" }>;
@@ -215,9 +218,10 @@ export type NodeInput =
       readonly request: RequestId;
       readonly txs: readonly Transaction[];
       /**
-       * The gateway client that submits the transactions. Absent if the node's own user submits them. The quota on
-       * pending encrypted transactions applies only to gateway clients. The node's own user is exempt, because a web
-       * page could lose the payload of a refused transaction.
+       * The gateway client that submits the transactions. Absent if the node's own user submits them, for example from
+       * the tab that runs the node. The quota on pending encrypted transactions applies only to gateway clients. The
+       * node's own user expects backpressure, not a refusal: if a validator set change voids an encrypted transaction,
+       * the tab encrypts and submits the payload again, and a refusal would then lose the payload.
        */
       readonly client?: ClientId | undefined;
       /**
@@ -270,7 +274,10 @@ export type NodeInput =
       readonly settledFrom?: Height | undefined;
     }
   | Extract<Input, { type: "proved" | "forked" | "woke" | "exitIdle" | "forgot" }>
-  /** The disk has become almost full (`full` is true), or has free space again (`full` is false) (P22). */
+  /**
+   * P22: the disk has become almost full (`full` is true), or has free space again (`full` is false). `prune` tells the
+   * node to free space by pruning as many old blocks as it may.
+   */
   | { readonly type: "storageFull"; readonly full: boolean; readonly prune?: true };
 
 /** The events that the machine reports to the trace, including those of the consensus core. */

@@ -36,8 +36,8 @@ export interface Execution {
   /** True once the node has caught up with the table in this run (execution/feature.ts). */
   hasCaughtUp: boolean;
   /**
-   * The time since which the node has had no proof that it is behind. Null while the node has such proof, and once it
-   * has caught up.
+   * The start of the current period in which the node has seen no proof that it is behind. If the period lasts long
+   * enough, the node counts as caught up. Null while the node has such proof, and once it has caught up.
    */
   quietSinceMs: number | null;
 }

@@ -73,9 +73,9 @@ export interface Backfill {
   /** The number of blocks to ask for in the next request, adapted to the size of the blocks in the last response. */
   count: number;
   /**
-   * How many already stored blocks to request after the missing ones. A response must end with a block whose
-   * certificate the peer holds. A peer does not hold a certificate for every block, so a longer range is likelier to
-   * contain one.
+   * How many extra blocks to request after the missing ones, although this node has them already. A response must end
+   * with a block for which the peer has a certificate, and a peer does not have one for every block. The extra blocks
+   * give the peer more blocks at which it can end its response.
    */
   beyond: number;
   /**
@@ -123,12 +123,12 @@ export interface Job {
   readonly asked: PeerId[];
   /** The peers that have not responded yet, and when each was asked. A late response is accepted. */
   readonly awaited: Map<PeerId, number>;
-  /** The mean size of the blocks in the accepted response; 0 before that. */
+  /** The mean size in bytes of the block bodies in the accepted response; 0 until a response has been accepted. */
   blockBytes: number;
   /**
-   * `turn` names the peer that was asked last, and the deadline for its response. That response may arrive while the
-   * job is still checking a late response from an earlier peer. The response of the peer that was asked last then waits
-   * in `held`.
+   * `turn` names the most recently asked peer, and the deadline for its response. If that peer responds while the job
+   * is still checking a late response from an earlier peer, `held` buffers the new response. The job uses the buffered
+   * response if the check fails.
    */
   turn: Extract<Stage, { type: "peer" }> | null;
   held: Range | null;
@@ -170,7 +170,8 @@ export type HistoryResult =
   | { readonly type: "anchorFound"; readonly header: Header | null }
   /**
    * The result of `survey`. `links` describes the stored blocks from the start of the range up to the first missing or
-   * damaged block. `nextParentId` has the same meaning as in `Inspected`.
+   * damaged block. `nextParentId` is the parent ID in the block just after the range; null if that block, or any block
+   * in the range, is missing or damaged.
    */
   | { readonly type: "surveyed"; readonly links: readonly StoredLink[]; readonly nextParentId: BlockId | null }
   /**
@@ -197,8 +198,8 @@ export interface Inspected {
   /** The parent ID in the stored block that follows the checked blocks; null if that block is missing or damaged. */
   readonly nextParentId: BlockId | null;
   /**
-   * The stored IDs of the requested finalized transactions. If those IDs are damaged on disk, this field holds their
-   * Merkle leaf hashes instead.
+   * The transaction IDs in this node's log from `logFrom` to `logUntil` of the `inspect` request. If those IDs are
+   * damaged on disk, this field holds their Merkle leaf hashes instead.
    */
   readonly log: { readonly ids: readonly TxId[] } | { readonly leaves: readonly Bytes[] };
 }

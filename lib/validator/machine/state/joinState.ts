@@ -38,9 +38,9 @@ export interface Joining extends Anchoring {
    */
   pruneAtHeight: Height | null;
   /**
-   * `prunedAtHeight` is the tip's height at the last scheduled pruning step. A feature may have kept that step from
-   * dropping some blocks. `mayPruneMore` is true if the feature has since stopped needing some of those blocks, so that
-   * pruning should run again.
+   * `prunedAtHeight` is the tip's height when pruning last ran on its regular schedule. A feature, such as the
+   * executor, may have needed some old blocks then, so that they were kept. `mayPruneMore` is true if the feature has
+   * since stopped needing some of those blocks, so that pruning should run again ahead of schedule.
    */
   prunedAtHeight: Height;
   mayPruneMore: boolean;
@@ -82,7 +82,9 @@ export interface Attempt {
    * peer sends start at that set.
    */
   readonly setFrom: Height;
-  /** The height from which the current `wantAnchor` request asks the peer for validator set changes. */
+  /**
+   * The start height in the latest `wantAnchor` request. The peer sends the validator set changes from this height on.
+   */
   from: Height;
   readonly timeoutMs: number;
   deadlineMs: number;
@@ -110,8 +112,8 @@ export interface OpenedAnchor {
   readonly grown: Grown;
   readonly certificate: SeatStep["certificate"];
   /**
-   * The peer's certified tip. It proves that the anchor is old enough: at least one deduplication window of log entries
-   * lies between the anchor and this tip.
+   * The peer's newest block, proven final by a certificate. It shows that the anchor is old enough: the log entries
+   * between the anchor and this block fill at least one deduplication window (see {@link hasWindow}).
    */
   readonly head: Checkpoint;
 }

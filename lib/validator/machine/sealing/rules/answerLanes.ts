@@ -1,7 +1,7 @@
 /**
- * P38: decides which seat answers a block, which answers the mempool accepts, and how long pruning keeps a block for
- * validators that are behind. A validator answers a final block by publishing its shares of the keys of the block's
- * envelopes (encrypted transactions). Each answer is itself a transaction.
+ * P38: decides which blocks can still be answered, which answers the mempool accepts, and how long pruning keeps a
+ * block for validators that are behind. A validator answers a final block by publishing its shares of the keys of the
+ * block's envelopes (encrypted transactions). Each answer is itself a transaction.
  */
 import { ANSWER_HEIGHTS_MAX } from "@/lib/protocol/chain/envelopeTags";
 import type { Height, PublicKey, TxId } from "@/lib/protocol/chain/ids";
@@ -14,8 +14,9 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 
 /**
- * How many copies of each answer the mempool accepts from one signer. Copies can have different IDs, because a
- * validator may sign its answers again after a restart, and some browsers randomize signatures.
+ * How many copies of each answer (a transaction with key shares) the mempool accepts from one signer. An honest
+ * validator may sign an answer again after a restart. The copy can have a different ID, because some browsers randomize
+ * signatures.
  */
 const COPIES_MAX = 2;
 
@@ -80,9 +81,9 @@ export function poolAnswer(node: NodeState, signer: PublicKey, id: TxId, tx: Tra
 }
 
 /**
- * Records the answers in the mempool as `dropped`. Call just before the node skips ahead to a recent block (an anchor)
- * and empties the mempool. `firstUnresolved` assumes that an answer that has left the mempool is final, which is not
- * true of these answers.
+ * Copies the IDs of all answers that are in the mempool to `answering.dropped`. Call just before the node skips ahead
+ * to a recent block (an anchor) and empties the mempool. Otherwise `firstUnresolved` would mistake these answers for
+ * final ones, because it assumes that an answer leaves the mempool only by becoming final.
  */
 export function noteDroppedAnswers({ answering, pool }: NodeState): void {
   for (const [height, { answers }] of answering.recent)

@@ -15,7 +15,7 @@ import { tableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { hasRoomFor, noteAnswer, poolAnswer } from "./answerLanes";
 
-/** An answer whose signature is worth checking. */
+/** An answer (a validator's key shares) that has passed the cheap checks, and whose signature is still unverified. */
 export interface Candidate {
   readonly id: TxId;
   readonly tx: Transaction;
@@ -36,7 +36,8 @@ export function candidateOf(node: NodeState, from: PeerId, id: TxId, tx: Transac
   if (peer === undefined || node.pool.laneOf.has(id)) return null;
   const answer = answerIn(tx);
   if (answer === null) return null;
-  // An answer is dropped if the validator set of its height is still unknown. The sender will resend the answer.
+  // If this node does not know the validator set at the answered block's height yet, it cannot identify the signer, and
+  // drops the answer. The sender will resend the answer.
   const table = tableAt(node, answer.height);
   const signer = table === "unknown" ? undefined : table.validators[answer.seat]?.signingKey;
   if (signer === undefined || (peer.seat === null && peer.key !== signer)) return null;
@@ -54,8 +55,9 @@ export function onForgedAnswer({ node, out }: Context, from: PeerId): void {
 }
 
 /**
- * Accepts a verified answer, unless other answers have used up its signer's limit in the meantime. Returns true if the
- * answer was added to the mempool.
+ * Adds an answer with a verified signature to the mempool, and returns true if the answer was added. A final answer is
+ * only counted towards its signer's limit ({@link hasRoomFor}). If the signer has reached that limit while the answer
+ * was being checked, the answer is ignored.
  */
 export function takeAnswer(node: NodeState, signer: PublicKey, id: TxId, tx: Transaction, isFinal: boolean): boolean {
   const answer = answerIn(tx);

@@ -18,15 +18,17 @@ import { type Context, feed } from "@/lib/validator/machine/state/context";
 import type { Build, NodeState } from "@/lib/validator/machine/state/state";
 
 /**
- * A proposer's own answer is late if the answer is not final, and the block that it answers is more than this many
- * heights old. A proposer with a late answer puts no envelopes into its block, so that its answers can catch up.
+ * If a proposer's own answer to a block is still not final when that block is more than this many heights old, the
+ * proposer puts no envelopes into its proposals. That gives its answers time to catch up.
  */
 const LATE_HEIGHTS = 32;
 /**
- * If a block is more than this many heights old and a validator has not signed its answers to the block yet, that
- * validator stops attesting new blocks. Every quorum includes f + 1 honest validators, so the chain waits until f + 1
- * honest validators have signed their answers. An answer counts only if it becomes final within `ANSWER_HEIGHTS_MAX`
- * heights of its block, so half of those heights are then left to finalize the answers.
+ * If a validator has still not signed its answers to a block that is more than this many heights old, the validator
+ * stops attesting new blocks. Every quorum includes f + 1 honest validators, so the chain pauses until f + 1 honest
+ * validators have signed their answers.
+ *
+ * An answer counts only if it becomes final within `ANSWER_HEIGHTS_MAX` heights of its block. Pausing halfway leaves
+ * the other half of those heights for the answers to become final.
  */
 const OVERDUE_HEIGHTS = ANSWER_HEIGHTS_MAX / 2;
 /** The longest time that a proposer waits for answers, as a fraction of `roundMs`. */
@@ -70,13 +72,15 @@ export function awaitsAnswers({ node, now, out }: Context, build: Build, taken: 
   if (roundInEra(build.round) > 0 || (answering.owed.size === 0 && answering.signed.size === 0)) return false;
   const waitMs = params.clearingMs + Math.min(params.idleMs, WAIT_SHARE * params.roundMs);
   const leftMs = Math.ceil(core.current.enteredAtMs + waitMs - now.monotonicMs);
-  // Any transaction other than an envelope or an answer ends the wait, so that it is not delayed. A validator set
-  // change is the exception, because it cannot be proposed anyway until this validator's answers are final.
+  // If the block would hold a transaction that is neither an envelope nor an answer, propose at once, so as not to
+  // delay that transaction. Ignore validator set changes here, because the proposer cannot propose a change anyway
+  // until its own answers are final.
   const others = withoutChanges(node, taken, build.height);
   if (leftMs <= 0 || !others.every(({ tx }) => isEnvelope(params, tx) || isAnswer(params, tx))) return false;
-  // There are two reasons to wait: too few validators have answered the previous block, or the block would be empty
-  // while the proposer is still signing its own answers. An answer counts only for a limited number of heights, and a
-  // quick series of empty blocks would use up those heights.
+  // Delay the proposal in either of these cases:
+  // - Too few validators have answered the previous block.
+  // - The block would be empty, and the proposer is still signing its own answers. An answer must become final within a
+  //   limited number of heights, and a quick series of empty blocks would use up those heights.
   if (!lacksAnswers(node) && !(others.length === 0 && answering.isWorking)) return false;
   node.blocks.gathering = build;
   answering.isAwaited = true;
@@ -85,8 +89,9 @@ export function awaitsAnswers({ node, now, out }: Context, build: Build, taken: 
 }
 
 /**
- * True if the newest final block has envelopes that this validator is still answering, and the mempool holds answers to
- * that block from fewer than the f + 1 validators that decryption needs.
+ * True if the newest final block lacks answers. Both of these conditions must hold:
+ * - This validator's own answers to the block are not signed yet, or not final yet.
+ * - The mempool holds answers to the block from fewer than the f + 1 validators that decryption needs.
  */
 function lacksAnswers({ answering: { owed, signed }, core: { tip }, pool, table }: NodeState): boolean {
   if (!owed.has(tip.height) && ![...signed.values()].some(({ height }) => height === tip.height)) return false;
@@ -122,9 +127,9 @@ export function defersChange(node: NodeState, height: Height): boolean {
 }
 
 /**
- * Returns `taken` without its validator set changes. A change that is known to be invalid stays in the result. A
- * proposer that postpones a change must leave it out entirely. As the block's first transaction the change would take
- * effect, and in any other position it would become final without effect.
+ * Returns the transactions of `taken` without the validator set changes, but keeps any change that is known to be
+ * invalid. A proposer that postpones a change cannot just move it further back in the block. A change takes effect only
+ * as a block's first transaction, and in any other position it would become final without effect.
  */
 export const withoutChanges = ({ table, blocks }: NodeState, taken: readonly Pooled[], height: Height): Pooled[] =>
   taken.filter(({ id, tx }) => blocks.changes.get(id) === "invalid" || pendingChange(table, height, tx) === null);
