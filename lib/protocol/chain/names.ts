@@ -8,9 +8,10 @@ import { type Part, refine, textUpTo } from "./codec";
  */
 const NAME_CHARS_MAX = 40;
 /**
- * The longest name in UTF-8 bytes. 40 characters take up to 160 bytes. The other 96 bytes are for vowel signs, accents
- * and the parts of joined emoji, which do not count as characters. The limit cannot be much higher, because a genesis
- * and a room snapshot each contain many names and have size limits of their own.
+ * The longest name in UTF-8 bytes. A name has at most 40 characters (`NAME_CHARS_MAX`), which take up to 160 bytes. The
+ * other 96 bytes are for vowel signs, accents and the parts of joined emoji, which do not count as characters. The byte
+ * limit cannot be much higher, because a genesis and a room snapshot each contain many names and have size limits of
+ * their own.
  */
 const NAME_BYTES_MAX = 256;
 /** Control characters, line breaks, and direction marks, which can make one name look like another. */

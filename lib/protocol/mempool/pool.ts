@@ -291,8 +291,8 @@ export function emptyPool(pool: Pool): void {
 }
 
 /**
- * Remembers a transaction that was already final when a peer delivered it. If the peer's next transaction must follow
- * this one, it can then enter the lane without waiting.
+ * Remembers a transaction that was already final when a peer delivered it. If the peer's next transaction names this
+ * final transaction as its predecessor, the next transaction can then enter the lane without waiting.
  */
 export function pass(pool: Pool, lane: LaneId, id: TxId, source: Source): void {
   remember(laneIn(pool, lane).passed, id, source, PASSED_MAX);

@@ -47,7 +47,7 @@ export interface PoolWrites {
   puts(): readonly Change[];
   /** Returns the changes that take the removed entries out of their stored records. An emptied record is deleted. */
   removals(reader: Reader): Promise<readonly Change[]>;
-  /** Updates the pool's index. Call this when the transaction is durable. */
+  /** Updates the pool's index. Call this when the database transaction is durable. */
   remember(): void;
 }
 

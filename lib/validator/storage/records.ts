@@ -72,8 +72,9 @@ export interface PromisedNetwork {
 
 export const heightRecord: Codec<Height> = codec("height", u64);
 /**
- * The highest attempt at agreeing on a genesis that this validator has acknowledged, or −1 for none. The record holds
- * that number plus one, because the encoding is unsigned.
+ * The number of the latest founding attempt that this validator has acknowledged, or −1 for none. In a founding
+ * attempt, the validators try to agree on a genesis. The record holds the number plus one, because the encoding is
+ * unsigned.
  */
 export const attemptRecord: Codec<number> = codec("attempt", u64);
 export const promisedNetworkRecord = codec(

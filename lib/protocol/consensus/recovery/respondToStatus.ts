@@ -53,9 +53,11 @@ export function respondToStatus(context: StepContext, from: PeerId, status: Stat
 
 /**
  * P14: adopts the peer's `idleFrom` (the first height at which idle mode is allowed) if it is higher than this node's.
- * Real activity sets a node's `idleFrom` to that node's height plus `heightsUntilIdle`. The adopted value is therefore
- * capped at `heightsUntilIdle` above the peer's height or this node's height, whichever is higher. A lying peer can
- * thus prevent idle mode, but can do no other harm.
+ *
+ * This node caps the peer's value, because the value is untrusted. The cap is `heightsUntilIdle` above the peer's
+ * height or this node's height, whichever is higher. An honest peer needs no more: on activity, such as a transaction
+ * or a new connection, the peer sets `idleFrom` to its own height plus `heightsUntilIdle`. A lying peer can prevent
+ * idle mode, but can do no other harm.
  */
 function learnIdleFrom(context: StepContext, { height, idleFrom }: Status): void {
   const { current } = context.state;

@@ -121,10 +121,12 @@ function addMark(context: StepContext, seat: Seat, round: Round): void {
 }
 
 /**
- * Emits a `skipped` note (an event for the trace and the web UI) if the round was nullified early because of a silent
- * leader. Call when the current round gets its nullify certificate. "Early" means before the midpoint between the end
- * of the clearing phase and the deadline. If the certificate comes after that midpoint, too few validators have skipped
- * the round, so the round counts as failed and gets no note.
+ * Emits a `skipped` note (an event for the trace and the web UI) if the round was nullified early because its leader
+ * is silent. Call when the current round gets its nullify certificate.
+ *
+ * The cutoff for "early" is halfway between the end of the clearing phase and the deadline. If the certificate arrives
+ * after the cutoff, the round counts as failed and gets no note, because the delay shows that too few validators
+ * skipped the round.
  */
 export function noteSkipped(context: StepContext, deadlineMs: number): void {
   const { table, state, now } = context;

@@ -26,8 +26,9 @@ export const CHANGES_PER_BLOCK_MAX = 4;
  * block's header.
  */
 export function awaitsVerdicts(context: Context, taken: readonly Pooled[], height: Height): boolean {
-  // The log has a maximum size, and its last entries are reserved for validator set changes. When only those entries
-  // are free, `taken` is empty, so search the whole mempool for a change.
+  // If no transactions were selected for the proposal (`taken` is empty), search the whole mempool for a validator set
+  // change. A change may still fit when nothing else does, because the log has a maximum size and its last entries are
+  // reserved for such changes.
   const { node } = context;
   const changes = taken.length > 0 ? changesAmong(taken) : pooledChanges(node, height);
   // If a quorum has approved a change, look for it in the whole mempool, not only in `taken`. The change may be at the

@@ -32,8 +32,9 @@ const WRITE_RATE: TokenRate = { burst: 100, perSecond: 1_000 / GAP_MS.perTx };
  */
 const ANNOUNCED_COST = 4;
 /**
- * The CPUs count as saturated if timers fire at least this late on average. Otherwise the CPUs have spare time, so
- * nothing is gained if a transaction waits for the next round.
+ * The CPUs count as saturated if timers fire at least this late on average. A validator with saturated CPUs may hold
+ * its submissions for the next round (`isPaced`), because fewer and larger messages cost less CPU time. If the CPUs
+ * have spare time, holding the submissions gains nothing.
  */
 const SATURATED_MS = 3;
 /**

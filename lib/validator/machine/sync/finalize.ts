@@ -81,9 +81,10 @@ export function writeFinal(
     "P34: a known ancestor",
   );
   node.finalized.writing = writing;
-  // `steps` is set only if the block is an anchor. The node then skips all earlier blocks, and its history starts at
-  // this block. It cannot detect duplicate transactions (see `hasWindow`) until sync has downloaded the transaction IDs
-  // that follow the anchor.
+  // `steps` is set only if the block is an anchor: the node skips all earlier blocks, and starts its history at this
+  // block. The node cannot detect duplicate transactions (see `hasWindow`) until sync has downloaded the transaction
+  // IDs that follow the anchor. Those IDs are enough, because an anchor is at least one deduplication window behind the
+  // tip of the peer that sent the anchor.
   if (writing.steps !== undefined)
     node.kept = { height: last.header.height, logIndex: last.header.logSize - last.header.txCount };
   push(context, writing, certificate, { type: "final", tip: tipOf(last.header, last.blockId), certificate }, beside);

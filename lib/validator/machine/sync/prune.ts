@@ -23,8 +23,9 @@ import { PROOF_BLOCKS_MAX } from "./proof";
  */
 const SLACK = 1 / 4;
 /**
- * Sets how often the node prunes (one pruning step). The node prunes each time the log has grown by `STEP` times the
- * deduplication window, or `STEP` times `retention.ageMs` has passed.
+ * The interval at which the node prunes (one pruning step), as a fraction. The node prunes each time the log has grown
+ * by this fraction of the deduplication window. If `retention.ageMs` is set, the node also prunes each time this
+ * fraction of that age has passed.
  */
 const STEP = 1 / 16;
 
