@@ -132,9 +132,9 @@ export function mintVerified(
     checks.known ?? Object.assign({}, commitment, { beta: beta as Bytes });
   if (message.type === "commitment") return { ...message, commitment: withBeta(message.commitment) } as VerifiedMessage;
   if (message.type !== "proposal") return message as VerifiedMessage;
-  // If the VRF output (β) is neither newly computed (`beta`) nor already known (`checks.known`), keep the proposal and
-  // drop the rest of the bundle, which is unverified. This happens only for a proposal for a later height that this
-  // validator's own seat has signed (P17), because `bundleChecks` then lists only the proposal's signature.
+  // A proposal lacks a VRF output (no new `beta`, and none in `checks.known`) in only one case: it is for a later
+  // height, and this validator's own seat has signed it (P17). In that case `bundleChecks` lists only the proposal's
+  // signature. The rest of the bundle is therefore unverified, so return only the proposal.
   if (beta === null && checks.known === null)
     return { type: "ownProposal", proposal: message.bundle.proposal } as VerifiedMessage;
   return {

@@ -1,11 +1,11 @@
 /**
- * P19: tracks the transactions and blocks that this node has sent on one link and that may still be in transit. Each
- * sending of a transaction or block is called a copy. Links are reliable, so a second copy would only make the link's
- * send queue longer.
+ * P19: a `SentLog` tracks the transactions and blocks that this node has sent on one link and that may still be in
+ * transit, so that the node does not send them again. Each transmission of a transaction or block is called a copy.
+ * Links are reliable, so a second copy would only make the link's send queue longer.
  *
- * Peers do not acknowledge transactions. The log therefore estimates when a copy arrives, and assumes a very slow link.
- * If the peer keeps requesting a transaction, the log treats the copy as lost. The log is plain data that only these
- * functions change.
+ * Peers do not acknowledge transactions. This node therefore estimates when a copy arrives, assuming a very slow link.
+ * If the peer keeps requesting a transaction, the node treats the copy as lost. A `SentLog` is plain data that only the
+ * functions in this file change.
  */
 import { remember } from "@/lib/base/recent";
 import type { BlockId, TxId } from "@/lib/protocol/chain/ids";

@@ -146,9 +146,9 @@ interface Lane {
 }
 
 /**
- * The number of recently finalized transactions that a lane remembers (`passed`), because a peer may still say that a
- * new transaction must follow one of them. If the lane has forgotten that final transaction, the node requests the new
- * transaction again, to learn which pending transaction it must now follow.
+ * The number of recently finalized transactions that a lane remembers (`passed`). A peer may still name one of them as
+ * the predecessor of a new transaction. If the lane has forgotten that predecessor, this node requests the new
+ * transaction again, so that the peer names the transaction's current predecessor.
  */
 const PASSED_MAX = 128;
 

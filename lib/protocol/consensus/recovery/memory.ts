@@ -154,8 +154,9 @@ function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Hei
   note(context, { type: "amnesia", heard: heights.size, needed: q });
   if (!raising) return;
   const voteFloor = Math.max(context.state.voteFloor, ...heights.values()) + FORGOTTEN_HEIGHTS;
-  // The state gets the new floor at once, before the runtime has stored it. If the validator set changes during that
-  // write, `isAwaitingFloor` then sees the new floor, and reports that the recovery must be repeated.
+  // Set the new floor in the state now, before the runtime has stored it. If the validator set changes during that
+  // write, the recovery must start over, because the floor is safe only for the set that reported the heights.
+  // `isAwaitingFloor` detects that case by reading the floor from the state.
   editState(context).voteFloor = voteFloor;
   emit(context, { type: "raiseFloor", voteFloor });
 }

@@ -169,8 +169,8 @@ const LAG_MAX = 16;
 const LAG_TICKS_MAX = 4;
 
 /**
- * The current time in ticks, where a tick is half of `roundMs`. For each silent validator, this node lists the heights
- * that it has recently completed (`SilentMark.passed`). The list gets only one entry per tick, so it stays short
+ * The current time in ticks, where a tick is half of `roundMs`. Ticks limit the length of `SilentMark.passed`, the list
+ * of heights that this node has recently completed. That list gets at most one entry per tick, so it stays short
  * however fast blocks are decided.
  */
 const tickOf = ({ table, now }: StepContext): number => Math.floor((2 * now.monotonicMs) / table.params.roundMs);

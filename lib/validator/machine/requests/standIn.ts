@@ -171,11 +171,13 @@ export function submitOwn(context: Context, ask: SeatRequest): void {
  * P36: true if this node knows that its key had no seat before the node started. A key file can outlive its store, so a
  * key that had a seat may have signed votes that this store lacks.
  *
- * Each validator reports its height after the node starts. The node waits until its tip is at or above the heights that
- * q validators have reported. If no change up to the tip gives the key a seat, the key had no seat at the start. The
- * reason: if such a change was final before the start, one of those q validators is honest and voted for the change's
- * block. That validator's reported height is at or above that block's height, so the node would have applied the change
- * by now. Any change above the tip thus became final after the start.
+ * After the node starts, each validator reports its height. The node waits until q validators have reported heights at
+ * or below the node's tip. If no validator set change up to the tip gives the key a seat, the key had no seat at the
+ * start.
+ *
+ * To see why, suppose that a block gave the key a seat, and was final before the node started. A quorum voted for that
+ * block. Any two quorums share an honest validator, so one of the q reported heights is at least the block's height.
+ * The node's tip is then at least that high too, so the node would already have applied the block.
  *
  * Any q validators will do, so a validator that reports a false height cannot keep the newcomer out.
  */

@@ -199,9 +199,9 @@ function shrink(node: Sizing, slow: SlowBlock): void {
   // Otherwise a single faulty leader may have delayed all the slow blocks, so their size may not be the cause. Lower
   // the limit only slightly (by at most the factor `GROWTH`), and only if this is the first slow block in the list.
   else if (blocks.length === 1) node.blocks.txsMax = Math.max(slow.fitting, Math.ceil(node.blocks.txsMax / GROWTH));
-  // After a sharp cut (`isConfirmed`), forget all slow blocks but the newest. If the list were left empty, the next
-  // slow block would be the first in the list again, and one faulty leader could lower the limit once more through the
-  // `else` branch above.
+  // If the limit was lowered to `fitting` (`isConfirmed`), keep only the newest slow block in the list. Do not empty
+  // the list: the next slow block would then count as the first, so a single faulty leader could lower the limit again
+  // through the `else` branch above.
   node.bySeat.slowBlocks = isConfirmed ? [{ ...slow, fitting: node.blocks.txsMax }] : blocks;
 }
 
