@@ -64,10 +64,13 @@ export async function openProvider(nodeUrl: string, errors: ProviderErrors) {
       counts.dropped++;
       return { result: keccak256(params[0] as Hex) };
     }
-    if (!chance(random, errors.lagging)) return pass(request);
-    counts.lagged++;
-    const head = Number((await pass({ method: "eth_blockNumber", params: [] })).result);
-    return answerAt(Math.max(0, head - integer(random, 1, 3)), request, pass);
+    const isLagging = chance(random, errors.lagging);
+    if (isLagging) counts.lagged++;
+    else if (method !== "eth_blockNumber") return pass(request);
+    // While anvil mines a block, it answers reads of the previous block from the new state. A real provider's answers
+    // for one block never change, so this one does not announce anvil's newest block.
+    const head = Number((await pass({ method: "eth_blockNumber", params: [] })).result) - 1;
+    return answerAt(Math.max(0, head - (isLagging ? integer(random, 1, 3) : 0)), request, pass);
   }
 
   const server = createServer(async (request, response) => {

@@ -88,5 +88,6 @@ test("50 deposits and 50 withdrawals complete exactly once, across restarts", {
 
   const blocks = Array.from({ length: Number(await l1("eth_blockNumber")) }, (_, at) => fromNumber(at + 1));
   const all = (await Promise.all(blocks.map((block) => l1("eth_getBlockReceipts", [block])))).flat() as Receipt[];
-  expect(all.filter(({ status }) => status !== "0x1")).toEqual([]);
+  const reverted = all.filter(({ status }) => status !== "0x1");
+  expect(reverted, JSON.stringify(reverted)).toEqual([]);
 });
