@@ -40,8 +40,8 @@ export interface ProposalBundle<C extends Commitment = Commitment> {
 export type VerifiedMessage = Verified<ConsensusMessage<CheckedCommitment> | OwnProposal>;
 
 /**
- * A proposal for a later height, signed by this validator's own seat. Only its signature was checked, which is enough
- * to prove that the validator has lost its record of what it signed (P17).
+ * A proposal that this validator itself has signed, for a height above its current one. Such a proposal proves that the
+ * validator has lost its record of what it signed (P17). Only the proposal's signature has been checked.
  */
 export interface OwnProposal {
   readonly type: "ownProposal";

@@ -42,9 +42,9 @@ function renumber(context: StepContext, { seat, peers, mayHaveVoted }: Seating):
     if (state.mode.type !== "stopped") editState(context).mode = { type: "active" };
     return;
   }
-  // This node has just gained a seat. Normally it has never voted, so it may vote at once. But keys from a key file may
-  // have signed votes with a different store (`mayHaveVoted`, P36), and the node then recovers as if it had lost those
-  // votes.
+  // This node has just gained a seat. Normally it has never voted, so it may vote at once. But if its keys come from a
+  // key file, a process with another store may already have voted with them (`mayHaveVoted`, P36). This node then
+  // recovers as if it had lost those votes.
   if (state.seat === null) {
     if (state.mode.type !== "stopped") editState(context).mode = { type: "active" };
     if (mayHaveVoted && state.mode.type !== "stopped") return enterAmnesia(context);

@@ -6,9 +6,9 @@
  *
  * 1. It starts with `restore` (recovery/restore.ts), from what its store holds.
  * 2. It passes in only messages whose signatures and proofs it has checked (lib/protocol/chain/checks.ts).
- * 3. It carries out the effects in the order given. For `persist` it signs the vote, writes it and everything listed
- *    with it in one transaction, and responds with `stored` and the message that the slot now holds. The core sends
- *    a vote only after that response (P16).
+ * 3. It carries out the effects in the order given. For `persist` it signs the vote, and stores the vote and the
+ *    effect's other data in one database transaction. It then responds with `stored` and the message that the store now
+ *    holds for that height, round and kind of vote (the slot). The core sends a vote only after that response (P16).
  * 4. It responds to `prove`, `build`, `checkBlock`, `decide` and `raiseFloor` with `proved`, `built`, `blockChecked`,
  *    `decided` and `floorRaised`. A response may be late, and after a crash it may never come.
  * 5. It passes every scheduled timer back in after its delay, and reports how late the timer fired. It need not cancel
@@ -48,8 +48,8 @@ export function step(state: State, input: Input, now: Instant, table: ChainConfi
   if (state.mode.type === "stopped") return { state, effects: [] };
   const context = beginStep(state, now, table);
   apply(context, input);
-  // The rules already ran to completion in the previous step, so they are skipped if a message has changed nothing that
-  // they depend on. Most messages are of that kind: votes that do not yet complete a quorum.
+  // Skip the voting rules (`settle`) if a message has changed nothing that they depend on, because they already ran to
+  // completion in the previous step. Most messages are of that kind: votes that do not yet complete a quorum.
   if (input.type !== "message" || context.isDecisive) settle(context);
   return { state: context.state, effects: context.effects };
 }

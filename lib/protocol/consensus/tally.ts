@@ -142,8 +142,9 @@ function setCertificate(round: Draft<RoundState>, certificate: Certificate): voi
 export const accuse = (context: StepContext, evidence: Evidence): void => emit(context, { type: "evidence", evidence });
 
 /**
- * The counted vote of the same seat and round that `vote` contradicts, if any. A nullify vote and a finality vote
- * contradict each other, because a seat may cast only one of the two in a round (P16).
+ * Returns an already counted vote that contradicts `vote`, or null. Only votes of the same seat and round are compared.
+ * A nullify vote and a finality vote contradict each other, because a seat may cast only one of the two in a round
+ * (P16).
  */
 function conflictOf(at: RoundState, vote: Vote): SlotMessage | null {
   const same = votesBySeat(at, vote.type)[vote.seat];

@@ -1,13 +1,14 @@
 /**
- * Shamir's secret sharing, byte by byte in the field of AES: GF(2⁸) modulo x⁸ + x⁴ + x³ + x + 1. No branch and no index
- * depends on a secret. Shares carry no proof: a wrong share gives a wrong secret, which the caller must detect.
+ * Shamir's secret sharing, byte by byte in the field of AES: GF(2⁸) modulo x⁸ + x⁴ + x³ + x + 1. To avoid timing leaks,
+ * no branch or array index depends on a secret. Shares carry no proof: a wrong share gives a wrong secret, which the
+ * caller must detect.
  */
 import { assert } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 
 /**
- * The value at `x` of secret + c₁·x + … + cₜ·xᵗ. If the t coefficients are uniformly random, t shares reveal nothing
- * about the secret, and any t + 1 give it.
+ * Returns the share for `x`, which is the value of the polynomial secret + c₁·x + … + cₜ·xᵗ. Any t + 1 shares recover
+ * the secret. If the t coefficients are uniformly random, t shares reveal nothing about the secret.
  */
 export function shareAt(secret: Bytes, coefficients: readonly Bytes[], x: number): Bytes {
   assert(isShareIndex(x), "a share's x is from 1 to 255");

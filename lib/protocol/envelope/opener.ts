@@ -1,8 +1,8 @@
 /**
  * P39: decides from the log alone whether each envelope (sealed transaction) opens to a payload or is void, which means
- * that it yields none. Every reader uses this file. An envelope's outcome depends only on its block and on the
- * validators' answers (their published shares) in the next 256 heights, so a reader can start at any height. The caller
- * supplies final, verified data.
+ * that it yields none. All code that opens the log's envelopes uses this file. An envelope's outcome depends only on
+ * its block and on the validators' answers (their published shares) in the next 256 heights, so the caller can start at
+ * any height. The caller supplies final, verified data.
  */
 import { assert, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
@@ -20,7 +20,8 @@ import type { Primitives, SealTable } from "./types";
  * Why an envelope is void, which means that it yields no payload. A share is valid if it matches the hash that the
  * envelope holds for the share's seat.
  * - `former-set`: the envelope was not sealed for the validator set that decided its block. The sender may seal again.
- * - `inconsistent`: f + 1 shares are valid, but they yield no payload that gives the same envelope when sealed again.
+ * - `inconsistent`: f + 1 shares are valid, but decryption with them fails, or sealing the decrypted payload again
+ *   gives a different envelope.
  * - `too-few-shares`: a quorum of seats has answered, but at most f of their shares are valid.
  * - `unanswered`: 256 heights after its block, the envelope had neither opened nor become void for another reason.
  */
@@ -53,7 +54,7 @@ export interface Progress {
   /** The number of published shares that match the envelope's share hashes. Opening takes `needed` such shares. */
   readonly shares: number;
   readonly needed: number;
-  /** The number of seats that have published an answer for the envelope, whether or not it held a valid share. */
+  /** The number of seats that have published an answer for the envelope, with or without a valid share. */
   readonly answered: number;
 }
 
@@ -206,9 +207,9 @@ function count(p: Primitives, { blockId, table, openings, tallies }: Waiting, an
 }
 
 /**
- * Decides an envelope's outcome from the shares so far, or returns null if more validators must publish theirs. The
- * test for enough valid shares comes before the test for `too-few-shares`, because the validator that completes a
- * quorum may also supply the last share that is needed.
+ * Returns an envelope's outcome, or null if more validators must answer first. One answer can both complete a quorum
+ * and supply the last share that is needed. The shares must then be used, so the test for enough valid shares
+ * comes before the test for `too-few-shares`.
  */
 function outcomeOf(p: Primitives, { checked, answered, shares, answers }: Tally): Opening | null {
   if (shares.size === sharesNeeded(checked.table)) {

@@ -1,6 +1,6 @@
 /**
- * Verifies that the log is append-only: by a consistency proof, the log of an older final block is a prefix of the log
- * of a newer one (P21, RFC 9162 §2.1.4).
+ * Verifies that the log is append-only. A consistency proof shows that the log of an older final block is a prefix of
+ * the log of a newer block (P21, RFC 9162 §2.1.4).
  */
 import { type Bytes, fromHex } from "@/lib/base/bytes";
 import { countOf } from "@/lib/base/format";

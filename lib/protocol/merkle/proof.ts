@@ -49,9 +49,9 @@ export function planConsistency(first: number, second: number): Result<ProofPlan
   if (first === 0) return ok([]);
   const path: (readonly NodeId[])[] = [];
   let [begin, end] = [0, second];
-  // Descend from the root until the subtree of leaves begin … end − 1 ends where the first log ends. At each level, the
-  // half that is not entered goes into the proof. This is SUBPROOF(m, D[begin:end], b) of RFC 9162, whose flag b is
-  // true while `begin` is 0.
+  // Descend from the root. The current subtree has the leaves from `begin` to `end` − 1. Stop when its last leaf is the
+  // last leaf of the first log. At each level, the half that is not entered goes into the proof. This is
+  // SUBPROOF(m, D[begin:end], b) of RFC 9162, whose flag b is true while `begin` is 0.
   while (first < end) {
     const middle = begin + largestPowerBelow(end - begin);
     if (first <= middle) {
@@ -86,5 +86,5 @@ export function assembleProof(
   return ok(proof);
 }
 
-/** The largest power of two below n, for n > 1. A tree of n leaves has that many on its left (RFC 9162 §2.1.1). */
+/** The largest power of two below n, for n > 1: the size of an n-leaf tree's left subtree (RFC 9162 §2.1.1). */
 const largestPowerBelow = (n: number): number => 2 ** highestBit(n - 1);

@@ -272,9 +272,9 @@ function onLookedUp(context: Context, { purpose, ids, places: stored }: NodeInpu
     case "change":
       return onChangeLookedUp(context, ids[0] as TxId, purpose.tx, places[0] !== null);
     case "answers":
-      // Unlike a client's transaction, an answer (a validator's decryption shares for encrypted transactions) counts as
-      // a duplicate however old its log entry is, because no client resubmits an answer. So do not filter the result by
-      // the deduplication window (`withinWindow`).
+      // Do not limit `places` to the deduplication window (`withinWindow`). The window lets a client submit an old
+      // transaction again. No client resubmits an answer (a validator's decryption shares for sealed transactions), so
+      // an answer in the log is a duplicate however old it is.
       return onAnswersLookedUp(context, ids, places);
     case "block":
       return onRepeatsFound(context, purpose.blockId, ids, places);

@@ -102,7 +102,7 @@ export function dropRunsBelow(engine: Engine, shape: Shape, logIndex: number): P
 
 /**
  * Deletes a run if its bucket number `bucket` is missing or damaged. Call this after a look-up has failed to read that
- * bucket. The bucket is read once more, in the transaction that deletes, so that an intact run is never deleted.
+ * bucket. One database transaction reads the bucket again and deletes the run, so an intact run is never deleted.
  */
 export const dropRun = (engine: Engine, run: RunId, bucket: number): Promise<void> =>
   engine.write(["runs", "buckets"], "relaxed", async (reader) => {

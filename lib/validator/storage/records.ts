@@ -42,8 +42,8 @@ import { StorageError } from "./store";
 const BLOCK_TXS_MAX = PARAMS.maxBlockTxs.max;
 
 /**
- * Maximum number of submissions in one pool record. A record holds submissions from one write, and a node collects
- * submissions for up to about 20 ms between two writes (P19).
+ * The maximum number of submitted transactions in one pool record. A node collects submissions for up to about 20 ms,
+ * and stores them in one write (P19). If there are more than this number, the write creates several records.
  */
 export const POOL_CHUNK_MAX = 4_096;
 
@@ -186,9 +186,9 @@ export function openWhole<T>(
 }
 
 /**
- * The size of the pieces in which a body is stored. Chromium stores a value above 64 KiB in a separate file, which
- * costs as much as a second commit (4.1 ms instead of 2.4 ms for 120 KB). A body that would need more than four pieces
- * is stored whole, because one file is then cheaper.
+ * The size of the pieces in which a block's body is stored. Chromium stores a value above 64 KiB in a separate file,
+ * which takes as long as a second database commit (4.1 ms instead of 2.4 ms for 120 KB). A body that would need more
+ * than four pieces is stored whole, because the separate file is then faster than the pieces.
  */
 const PIECE_BYTES = 60 * 1024;
 const PIECES_MAX = 4;

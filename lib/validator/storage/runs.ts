@@ -4,7 +4,8 @@
  * many. The runs cover the log without gaps, larger runs first. For example, 6 · `runIds` positions are covered by one
  * run of level 1 and two runs of level 0.
  *
- * On disk, a run consists of buckets, each an unordered list of (key, position). Memory holds only its Bloom filter.
+ * On disk, a run consists of buckets, each an unordered list of (key, position). Only the run's Bloom filter is kept in
+ * memory.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { TxId } from "@/lib/protocol/chain/ids";

@@ -1,7 +1,7 @@
 /**
- * The fast path for committing votes, together with the records that they depend on and any submissions in the same
- * transaction. Its latency matters because a vote is sent only after this commit, and the other validators' next votes
- * wait for that vote.
+ * The fast path for storing votes. One database transaction commits the votes, the records that they depend on, and any
+ * new submissions. The commit's latency matters, because a vote is sent only afterwards, and the other validators' next
+ * votes wait for that vote.
  *
  * The full commit (durable.ts) first reads the records that another tab may have changed. The fast path avoids that
  * extra round trip, because a vote depends on only two such records: its slot (the record of what this validator signed

@@ -1,7 +1,8 @@
 /**
  * B2: delays a validator set change that could freeze the portal, the bridge's contract on L1. After each change, the
  * bridge's old committee of signers must sign a handover that names the new committee. If too many members of the old
- * committee are gone, the handover cannot be signed.
+ * committee are gone, the handover cannot be signed. The portal then gets no more outputs (signed L2 states), and can
+ * be frozen once a deposit is overdue.
  */
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { votingSeats } from "@/lib/validator/machine/requests/absence";

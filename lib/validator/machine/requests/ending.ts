@@ -69,10 +69,10 @@ export function endOvertaken(node: NodeState, since: Height): void {
     // therefore stays until the validator set changes.
     if (isFulfilled(node, motion)) return corrects.length === 0 || newer.length > 0;
     if (motion.type === "remove") return newer.some(({ seats }) => !hasKey(seats, motion.key));
-    // The motion should end if an amendment of the same parameter has become final after height `since`. If `seen` is
-    // null, this node does not know which changes became final. To be safe, it then ends the motion if there was any
-    // change and the table has ever been amended. Comparing the old and new parameters would not be enough, because
-    // some amendments leave them equal, such as one that revokes a key that was not listed.
+    // End the motion if an amendment of the same parameter has become final after height `since`. If `seen` is null,
+    // this node does not know which changes became final. The parameters' values do not show that either, because an
+    // amendment can leave them equal, for example by revoking a key that was not listed. To be safe, the node then ends
+    // the motion if there was any change and the table has ever been amended.
     if (seen === null) return newer.length > 0 && table.isAmended === true;
     if (corrects.includes(changeIdOf(table.networkId, seen))) return false;
     return seen.type === "amend" && sharesSubject(seen.amendment, motion.amendment);
@@ -92,10 +92,10 @@ function soleChangeSince(node: NodeState, since: Height): TableChange | null {
 }
 
 /**
- * Migrates the amendment requests that were stored by version 1.2.0. Ends a request if any final amendment has changed
- * a parameter or key list that the request names. If the amendment came after the request, the request is obsolete, but
- * version 1.2.0 kept it. The stored record does not show which came first, so this function ends the request either
- * way.
+ * Migrates the amendment requests that version 1.2.0 stored. That version kept a request even after a later amendment
+ * had made the request obsolete. This function ends a request if any final amendment has changed a parameter or key
+ * list that the request names. Amendments older than the request count too, because the stored record does not show
+ * which came first.
  */
 export function endAmendedSubjects(node: NodeState): void {
   const history = node.sets.map(({ from }) => finalTableAt(node, from).params);

@@ -72,9 +72,9 @@ export const stuckOf = (node: NodeState, without: readonly PublicKey[] = []): St
   lackOf(node, without, node.table.n - node.table.q);
 
 /**
- * Like {@link stuckOf}, but returns a result even if the table still seems to have a quorum. It is enough that one
- * validator has lost its stored votes, or that a revival keeps one validator from voting with the others. Such a table
- * may turn out to be stuck once the operators name another validator as absent.
+ * Like {@link stuckOf}, but also returns a result if the table still seems to have a quorum. The result then lists the
+ * validators that cannot vote, provided that at least one has lost its stored votes or is kept from voting with the
+ * others by a revival. Such a table may turn out to be stuck once the operators name another validator as absent.
  */
 export const weakenedOf = (node: NodeState): Stuck | null => lackOf(node, [], 0);
 
@@ -166,8 +166,8 @@ export function validateRevival(node: NodeState, tipId: BlockId, without: readon
 /**
  * Returns an error if a participant in the revival runs a software version older than 3.0.0. Call this function only
  * for a revival that may lose blocks. Such a revival starts a new era (range of round numbers), and older versions can
- * vote only in era 0. Falling back to era 0 for them would be unsafe, because a faulty validator could force the
- * fallback by claiming to run an old version.
+ * vote only in era 0. The revival is refused rather than run in era 0, because a faulty validator could otherwise force
+ * an unsafe revival in era 0 by claiming to run an old version.
  */
 function validateReleases({ table, peers }: NodeState, without: readonly PublicKey[]): string | undefined {
   for (const { seat, standing } of peers.values()) {
@@ -194,10 +194,10 @@ export function requestRevival({ node, now }: Context, without: readonly PublicK
  * to continue in some round never returns to an earlier one. Without a limit, one participant could use up all rounds
  * by reporting a very high round. The value is used in three ways:
  * - Each time the operator requests a revival, the highest round that this validator may promise rises by this value.
- * - The last rounds of a height stay reserved: this many for each validator that the operators could still name as
- *   absent. A faulty validator therefore cannot use up the rounds that a later revival without it would need.
- * - Each request also adds this value to the number of eras (ranges of round numbers) that the validator may skip. The
- *   eras are counted from the validator's current era, or from the era for the present time if that is later.
+ * - For each validator that the operators could still name as absent, this many rounds stay reserved at the end of the
+ *   height. If that validator is faulty, it cannot use up the rounds that a later revival without it would need.
+ * - With each request, this validator may also skip this many more eras (ranges of round numbers). The eras are counted
+ *   from the validator's current era, or from the era for the present time if that is later.
  */
 const ROUNDS_PER_REQUEST = 256;
 
@@ -245,8 +245,8 @@ export interface Plan {
   readonly round: Round;
   /**
    * The reported finality vote with the highest round; null if there is none. The revived table finalizes this vote's
-   * block, unless the vote's round was nullified. If so few participants still have their stored votes (`survivors`)
-   * that the revival may lose final blocks, a vote is considered only if its voter has the block.
+   * block, unless the vote's round was nullified. If the revival may lose final blocks (`survivors` is at most n − q),
+   * the plan ignores any vote whose voter lacks the block.
    */
   readonly vote: RevivalReport["vote"];
   readonly survivors: number;
@@ -271,8 +271,8 @@ export function planOf(node: NodeState, standings: readonly RevivalStanding[]): 
 }
 
 /**
- * Returns the era (range of round numbers) that belongs to the median of the times at which the participants' operators
- * requested the revival. Each report holds that time in `nonce`.
+ * Derives an era (range of round numbers) from the participants' clocks. Each report holds, in `nonce`, the time at
+ * which its operator requested the revival. The result is the era for the median of those times.
  *
  * A new era must be later than the era of every earlier revival. The reported rounds alone cannot ensure that, because
  * every store that knew of an earlier revival may have been lost. Clocks keep advancing even if stores are lost.
@@ -312,8 +312,9 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   // The plan may have changed since this validator promised to follow it:
   // - If an operator has made a new request, peers may already have voted under the old plan. Rebuild this validator's
   //   report (`refresh`), which also clears the record of which plan it has promised.
-  // - If only a participant's report has changed, no peer can have voted under the old plan. Keep this validator's
-  //   report, because rebuilding it would change the plan again, and the reports might never settle.
+  // - If only a participant's report has changed, that participant had not promised the old plan, so no peer can have
+  //   voted under that plan. Keep this validator's report, because rebuilding it would change the plan again, and the
+  //   reports might never settle.
   if (hasOtherRequests(own, plan)) return refresh(node, own);
   if (!isPossible(node, plan, standings.length) || !isEraPossible(context, own.report, plan, standings)) return;
   if (standings.some((each) => hasOtherRequests(each, plan))) return;

@@ -1,9 +1,9 @@
 /**
  * P31: the validator's side of a validator set change (standIn.ts is the newcomer's side).
- * A validator receives seat requests and forwards them to its peers. It approves a request if the seat's current
- * validator is absent or hands the seat to that newcomer, or if the local user has offered the seat to the newcomer.
- * If the local user has vouched for the newcomer (confirmed trust in its keys) for that seat, the approval carries the
- * `vouched` flag, which marks it as manual rather than automatic.
+ * A validator receives newcomers' requests for a seat, and forwards them to its peers. It approves a request if the
+ * seat's current validator is absent or is handing the seat to the newcomer, or if the local user has offered the seat
+ * to the newcomer. If the local user has vouched for the newcomer (confirmed trust in its keys) for that seat, the
+ * approval carries the `vouched` flag, which marks the approval as manual rather than automatic.
  */
 
 import type { Bytes } from "@/lib/base/bytes";

@@ -48,15 +48,15 @@ export interface Backfill {
    */
   isReportedPruned: boolean;
   /**
-   * Set when no peer could serve the newest missing block: the signing keys of the peers that were connected during
-   * that attempt.
+   * The signing keys of the peers that were connected during a failed backfill attempt. Set when no peer could serve
+   * the newest missing block.
    */
   lackedBy: readonly PublicKey[];
   /** Set together with `lackedBy`: the peers that responded without the block. Peers that timed out are not listed. */
   refusedBy: readonly PeerId[];
   /**
-   * The time since which every attempt has found that the missing blocks seem lost; null if they do not seem lost. The
-   * blocks seem lost if both of these conditions hold:
+   * The time at which the missing blocks began to seem lost. Reset to null whenever an attempt finds that they do not
+   * seem lost. The blocks seem lost if both of these conditions hold:
    * 1. At least one peer has pruned the blocks.
    * 2. More than f validators lack the blocks, or all connected validators do.
    */

@@ -24,8 +24,8 @@ export function onTurnedAway(node: NodeState, nowMs: number, atMs?: number): voi
  * Returns the keys that may read the chain, or undefined if every peer may read.
  *
  * If the table adds a `readers` list that excludes this node, the node never gets the block with that list. It learns
- * only that a validator refuses to let it read. So that it does not serve peers that the list excludes too, the node
- * then assumes an empty list, until it gets a block that is newer than the refusal.
+ * only that a validator refuses to let it read. The node then assumes an empty list, because the real list may exclude
+ * the node's peers too. The assumption ends when the node gets a block that is newer than the refusal.
  */
 const readersOf = ({ table, core, turnedAwayMs = -1 }: NodeState): readonly PublicKey[] | undefined =>
   table.params.readers ?? (turnedAwayMs >= core.tip.timestampMs ? [] : undefined);
@@ -74,9 +74,9 @@ export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
     if (effect.type !== "serveRange" && effect.type !== "serveCertificate") return [effect];
     if (isReader(effect.to)) return [effect];
     const until = seatedUntil(node, node.peers.get(effect.to));
-    // A former validator without read access gets no Status messages, so only a certificate can tell it how far to
-    // sync. If that peer asks about a height at which it still had its seat, or an earlier one, send the certificate of
-    // the last height at which it had the seat.
+    // If a former validator without read access asks for a certificate from before it lost its seat, send the
+    // certificate of the last height at which it had the seat. Such a peer gets no Status messages, so only that
+    // certificate can tell the peer how far to sync.
     if (effect.type === "serveCertificate") return effect.height < until ? [{ ...effect, height: until - 1 }] : [];
     return "count" in effect && effect.from < until
       ? [{ ...effect, count: Math.min(effect.count, until - effect.from) }]

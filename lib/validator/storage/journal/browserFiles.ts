@@ -1,6 +1,7 @@
 /**
- * The journal's two files in the browser's origin private file system (OPFS). Only a worker in a secure context (HTTPS
- * or localhost) can write there and flush to disk. In any other context, a seat has no journal.
+ * Keeps the journal's two files in the browser's origin private file system (OPFS). Only a worker in a secure context
+ * (HTTPS or localhost) can write to OPFS and flush to disk. A validator that runs anywhere else in a browser has no
+ * journal.
  */
 import { assert } from "@/lib/base/assert";
 import { sleep } from "@/lib/base/sleep";
