@@ -37,7 +37,7 @@ export function proposalLimit({ params: { maxLogSize, awayMs } }: Table): number
 }
 
 /**
- * The most transactions from its own clients that this node may have pending. Nodes accept transactions without
+ * Returns how many pending transactions this node may hold from its own clients. Nodes accept transactions without
  * coordination, so together they could accept more than the log can hold. Each node therefore uses only its share of
  * the free log entries. There are n + 1 shares: one for each seat, and one for an observer.
  * @param used the size of the log, plus the pending transactions that were submitted to other nodes

@@ -56,8 +56,9 @@ export function inclusionSteps(
 }
 
 /**
- * Checks that the log of `second` leaves begins with the log of `first` leaves (RFC 9162 §2.1.4.2). It also handles two
- * cases that the RFC leaves out: equal sizes, and an empty first log. In both, the proof must be empty (P21).
+ * Checks that the first log is a prefix of the second log (RFC 9162 §2.1.4.2). `first` and `second` are the sizes of
+ * the logs. The function also handles two cases that the RFC leaves out: equal sizes, and an empty first log. In both
+ * cases, the proof must be empty (P21).
  */
 export function verifyConsistency(
   first: number,

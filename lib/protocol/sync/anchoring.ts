@@ -1,8 +1,11 @@
 /**
- * P22: schedules the requests for an anchor, which is a recent final block at which a node starts its chain. The node
- * then skips all history before the deduplication window (the newest transactions, which a block must not repeat). One
- * peer is asked at a time, and ordinary sync continues meanwhile, so a faulty peer can only waste its own turn. The
- * state is plain data. lib/validator/machine decides whether the node wants an anchor, and verifies the responses.
+ * P22: schedules the requests for an anchor, which is a recent final block at which a node starts its chain. A node
+ * that adopts an anchor skips all history before the deduplication window (the newest transactions, which a block must
+ * not repeat).
+ *
+ * The node asks one peer at a time, and continues ordinary sync meanwhile. A faulty peer can therefore waste only the
+ * time that it is given to respond. The state is plain data. lib/validator/machine decides whether the node wants an
+ * anchor, and verifies the responses.
  */
 import { doubled } from "@/lib/base/doubled";
 import type { PeerId } from "@/lib/base/peer";
@@ -39,7 +42,7 @@ interface Trial {
 interface Turn {
   /**
    * The time from which the peer may be asked for an anchor. The peer with the earliest time is asked first. A new peer
-   * starts with the current time, so a peer gains nothing by reconnecting.
+   * starts with the current time, so a peer that reconnects is asked after the peers that are already due.
    */
   readonly dueMs: number;
   readonly timeoutMs: number;

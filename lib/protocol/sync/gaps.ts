@@ -100,9 +100,9 @@ export function outlineGaps(
   const from = last + 1;
   const isLacked = lacked === from && highest > last;
   if ((highest - last <= farBehind && !isLacked) || last < wholeUntil) return null;
-  // An outline's last block must come with its transactions. If no peer can serve the next block (`isLacked`), the
-  // peers may have skipped blocks themselves, and may have the transactions of only their newest block. So the
-  // requested outline must end at that block.
+  // If no peer can serve the next block (`isLacked`), request an outline that ends at the peers' newest block. An
+  // outline's last block must come with its transactions. The peers may have skipped blocks themselves, so their newest
+  // block may be the only one whose transactions they have.
   const isToTip = isLacked || highest - last <= FAR_BEHIND;
   const end = isToTip ? Math.max(highest, last + OUTLINED_MIN) : highest - NEWEST_WHOLE;
   const until = landmark > last ? Math.min(landmark, end) : end;

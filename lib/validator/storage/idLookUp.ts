@@ -1,7 +1,7 @@
 /**
- * The part of an ID look-up (idIndex.ts) that reads the disk. A Bloom filter can only say that an ID may be in a run,
- * one of the index's hash tables. This file reads the ID's bucket in that hash table to get a log position, and then
- * checks that the log has the ID at that position.
+ * The part of an ID look-up (idIndex.ts) that reads the disk. On disk, the index consists of hash tables, called runs.
+ * A run's Bloom filter can only say that the run may contain an ID. To be sure, this file reads the ID's bucket in the
+ * run to get a log position, and then checks that the log has the ID at that position.
  */
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { heightAt } from "@/lib/protocol/chain/logPart";

@@ -4,6 +4,9 @@
  */
 import { StorageError } from "./store";
 
-/** True if creating a seat failed because the browser refused to store its CryptoKey. A raw key can still be stored. */
+/**
+ * True if `createSeat` failed because the browser refused to store the signing key as a CryptoKey. Such a browser can
+ * still store the key as raw bytes.
+ */
 export const isKeyRefused = (error: unknown): boolean =>
   error instanceof StorageError && error.cause instanceof DOMException && error.cause.name === "DataCloneError";

@@ -1,5 +1,7 @@
 /**
- * The keys of records. A key is a string that sorts like the numbers in it, so that every engine can use the same keys.
+ * The keys of records. Keys are strings, so that every storage engine can use the same keys. `numberKey` pads numbers
+ * to a fixed width, so that their keys sort in numeric order.
+ *
  * The parts of a key are joined by "/". In ASCII, "0" follows "/", so the keys under the prefix "set" are those from
  * "set/" up to "set0".
  */

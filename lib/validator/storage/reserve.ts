@@ -87,9 +87,9 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
       await change({ type: "remove", table: "marks", range: within(side) });
       throw error;
     }
-    // Delete the old reserve, but not the keys under `side`, the prefix of the reserve that was just written. `old` has
-    // such keys if two interrupted attempts left records under both prefixes, `reserve/a` and `reserve/b`. Those
-    // records have now been overwritten, and belong to the new reserve.
+    // Delete the old reserve, but keep the keys under `side`, the prefix of the new reserve. `old` can contain such
+    // keys: two interrupted attempts may have left records under both `reserve/a` and `reserve/b`. The old records
+    // under `side` have just been overwritten, and now belong to the new reserve.
     const replaced = old.filter((key) => !key.startsWith(side));
     await change(...replaced.map((key): Change => ({ type: "remove", table: "marks", range: only(key) })));
   }

@@ -221,8 +221,8 @@ function skip(writes: OpenWriteSet, tip: TipMark | null, part: LogPart, until: H
 
 /**
  * Restarts the stored history at an anchor, a recent final block that the node adopts without the blocks before it.
- * Unlike pruning, this deletes all old history in one transaction. That delays no vote, because the validator does not
- * vote while it adopts an anchor.
+ * Unlike pruning, this deletes all old history in one database transaction. That long write delays no vote, because the
+ * validator does not vote while it adopts an anchor.
  */
 function restart(writes: OpenWriteSet, kept: Kept, part: LogPart): void {
   const { changes, setChanges, missing } = writes;

@@ -1,7 +1,8 @@
 /**
  * P29: chooses which pending validator set changes a proposer verifies before it builds a block. Any client can submit
- * forged changes, so the proposer verifies only a few per block. The other changes stay in the block as ordinary
- * transactions. They have no effect, because only a block's first transaction can change the validator set.
+ * forged changes, so the proposer verifies only a few per block. Only a block's first transaction can change the
+ * validator set, and the proposer puts a valid change there. The other changes stay in the block as ordinary
+ * transactions, and have no effect.
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Pooled } from "@/lib/protocol/mempool/pool";

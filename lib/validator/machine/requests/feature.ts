@@ -1,6 +1,7 @@
 /**
- * P31, P41: the two features that handle requests for a validator set change. `SEAT_REQUESTS` handles the requests for
- * a seat, and `OPERATOR_REQUESTS` handles the requests of this validator's operator.
+ * P31, P41: connects the requests for a validator set change to the state machine, through two sets of hooks
+ * ({@link Feature}). `SEAT_REQUESTS` handles the requests for a seat, and `OPERATOR_REQUESTS` handles the requests of
+ * this validator's operator.
  */
 
 import { countOf } from "@/lib/base/format";

@@ -115,10 +115,10 @@ function announceStanding(context: Context): void {
 const isSame = (a: Standing, b: Standing | undefined): boolean => JSON.stringify(a) === JSON.stringify(b);
 
 /**
- * Writes the operator's requests to the store.
+ * Writes the operator's requests to the store. The requests include this validator's report for a revival, if any.
  * @param promise the revival's new state, if this validator has just promised to follow a revival plan or has resumed
- * voting (reviving.ts). The validator's report for that revival is stored with the requests. One write covers both, so
- * that a restart never finds the state of one revival together with the report for another.
+ * voting (reviving.ts). That state goes into the same write as the requests, so that a restart never finds the state of
+ * one revival together with the report for another.
  */
 function store({ node, now, out }: Context, promise: WriteBatch | undefined): void {
   const { requests } = node.seating;
@@ -144,8 +144,9 @@ export function onRequestsStored({ seating: { requests } }: NodeState): void {
 }
 
 /**
- * Restores the operator's requests after a restart. The requests may have been stored for an earlier validator set,
- * because the node may have stopped just after a set change, or just after it skipped ahead to a recent block.
+ * Restores the operator's requests after a restart, and ends those that a validator set change has fulfilled or made
+ * obsolete. The stored requests may predate such a change, because the node may have stopped just after the change, or
+ * just after it skipped ahead to a recent block.
  */
 export function restoreRequests(node: NodeState, { setFrom, items, ignoringOlder, corrections }: StoredRequests): void {
   const { seating, table, sets } = node;
@@ -241,7 +242,7 @@ export const nonReaders = (context: Context): readonly PeerId[] =>
 
 /**
  * Sends this node's height to the peers that have just gained read access to the table through a vouch by this node's
- * operator (P42). `announceStanding` tells those peers the operator's requests.
+ * operator (P42). Those peers also need the operator's requests, which `announceStanding` sends separately.
  * @param shutOut the peers that had no read access before the operator's request
  */
 export function greetAdmitted(context: Context, shutOut: readonly PeerId[]): void {

@@ -130,9 +130,9 @@ function wantedSeat(node: NodeState, nowMs: number): Seat {
 }
 
 /**
- * Returns the seats of the validators from which this node has received no vote or Status message for `SILENT_MS`. A
- * silent validator may still be online, because a faulty one can withhold messages from this node while sending them to
- * all other nodes.
+ * Returns the seats of the validators from which this node has received no vote or Status message for `SILENT_MS`. Such
+ * a seat is not necessarily available: a faulty validator can withhold its messages from this node, and still send them
+ * to all other nodes.
  */
 const silentSeats = (node: NodeState, nowMs: number): readonly Seat[] =>
   [...node.table.validators.keys()].filter((seat) => nowMs - (silentSince(node, seat) ?? nowMs) >= SILENT_MS);

@@ -107,9 +107,9 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   const txs = txsNow(node);
   if (txs >= maxBlockTxs) return maxBlockBytes;
   const failed = roundInEra(core.current.round) - core.current.leaderless;
-  // The byte limit is normally `txs * BYTES_PER_TX`. A table with long rounds has time to send more bytes, so `assumed`
-  // replaces `txs` in that product if it is larger. `assumed` is the initial transaction limit times the round's length
-  // in seconds, halved for each failed round. It is 0 if slow blocks have cut `txsMax` below the initial limit.
+  // The byte limit is normally `txs * BYTES_PER_TX`. A table with long rounds has time to send more, so the limit is at
+  // least `assumed * BYTES_PER_TX`. `assumed` allows the initial transaction limit (`first`) for each second of a
+  // round, and is halved for each failed round. If slow blocks have cut `txsMax` below `first`, `assumed` is 0.
   const first = firstSize(table);
   const assumed = node.blocks.txsMax < first ? 0 : Math.floor((first * table.params.roundMs) / 1_000 / 2 ** failed);
   const largest = maxTxBytes + BYTES_PER_TX;
@@ -120,8 +120,11 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
 
 /**
  * Returns a block's size, measured in transactions: its transaction count or its bytes divided by `BYTES_PER_TX`,
- * whichever is larger. If a second copy of the block's largest transaction would take the block beyond
- * `sizeMax * BYTES_PER_TX` bytes, the block counts as having reached the limit, and the result is at least `sizeMax`.
+ * whichever is larger.
+ *
+ * Large transactions rarely fill the byte limit (`sizeMax * BYTES_PER_TX`) exactly. A block therefore counts as having
+ * reached the limit if it has no room for another transaction as big as its largest one. The result is then at least
+ * `sizeMax`.
  */
 function sizeOf({ txCount }: Header, body: readonly Transaction[], sizeMax: number): number {
   let [bytes, largest] = [0, 0];
@@ -199,9 +202,9 @@ function shrink(node: Sizing, slow: SlowBlock): void {
   // Otherwise a single faulty leader may have delayed all the slow blocks, so their size may not be the cause. Lower
   // the limit only slightly (by at most the factor `GROWTH`), and only if this is the first slow block in the list.
   else if (blocks.length === 1) node.blocks.txsMax = Math.max(slow.fitting, Math.ceil(node.blocks.txsMax / GROWTH));
-  // If the limit was lowered to `fitting` (`isConfirmed`), keep only the newest slow block in the list. Do not empty
-  // the list: the next slow block would then count as the first, so a single faulty leader could lower the limit again
-  // through the `else` branch above.
+  // If the limit was lowered to `fitting` (`isConfirmed`), keep only the newest slow block in the list. With an empty
+  // list, the next slow block would pass the test `blocks.length === 1` above, and a single faulty leader could lower
+  // the limit again.
   node.bySeat.slowBlocks = isConfirmed ? [{ ...slow, fitting: node.blocks.txsMax }] : blocks;
 }
 

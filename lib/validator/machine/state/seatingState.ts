@@ -57,8 +57,8 @@ export interface SeatRequest extends OpenChange<SeatChange> {
    */
   readonly isQuiet?: true;
   /**
-   * If `change` removes or replaces this validator, the validator delays its approval until the transactions that it
-   * has accepted from clients are final. These are the IDs that it still waits for.
+   * The IDs of the transactions that must be final before this validator approves `change`. If `change` removes or
+   * replaces this validator, the validator first waits for the transactions that it has accepted from clients.
    */
   awaited?: readonly TxId[];
 }
