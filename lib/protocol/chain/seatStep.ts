@@ -31,8 +31,9 @@ export const namesSet = (networkId: NetworkId, header: Header, set: ValidatorSet
   header.seatsAfter === setHashOf(networkId, set) && provesParams(header.seedAfter, set.params);
 
 /**
- * The encoding of a step (the proof of one validator set change). The parameters come last, and only if the header's
- * seed contains their hash (stamp.ts). That is never the case before a table's first amendment.
+ * The encoding of a step (the proof of one validator set change). If the header's seed contains a hash of the table's
+ * parameters (stamp.ts), the encoding ends with those parameters. No seed contains such a hash before the table's first
+ * amendment.
  */
 export function seatStepPart(certificate: Part<FinalityCertificate>): Part<SeatStep> {
   const plain = struct<Omit<SeatStep, "params">>({

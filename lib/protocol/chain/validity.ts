@@ -77,8 +77,8 @@ export function validateDraw(header: Header, parent: Tip, table: ChainConfig, be
   const seed = nextSeed(parent.seed, beta);
   // P40: a block that changes the validator set may have a "stamped" seed, which ends with a hash of the next
   // parameters (stamp.ts). Stamping leaves the start of the seed, its stem, unchanged. This function checks only that
-  // the stem is right and that the seed is stamped. It cannot check the hash, because it sees only the header. The next
-  // parameters depend on the change of the validator set, which is the block's first transaction.
+  // the stem is right and that the seed is stamped. Checking the hash takes the next parameters, which depend on the
+  // block's first transaction (the set change), and this function sees only the header.
   const mayBeStamped = header.seatsAfter !== table.setHash && stemOf(header.seedAfter) === stemOf(seed);
   if (header.seedAfter !== seed && !(mayBeStamped && isStamped(header.seedAfter)))
     return reject("wrong-seed", `got seed ${header.seedAfter}, want ${seed}`);

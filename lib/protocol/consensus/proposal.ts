@@ -64,8 +64,8 @@ function countProposal(context: StepContext, proposal: Proposal): void {
 
 /**
  * Returns why the proposal is invalid, or undefined if it passes. These checks do not depend on which certificates a
- * validator has, so every honest validator gets the same result. The returned text names the signer's seat, because a
- * refused proposal is not recorded in the round's `received` field, where a reader would otherwise look up the signer.
+ * validator has, so every honest validator gets the same result. The returned text names the signer's seat, because the
+ * round's `received` field records the signer only for a proposal that passes.
  */
 function validateProposal(
   context: StepContext,

@@ -39,8 +39,8 @@ export function onMessage(context: StepContext, from: PeerId, message: VerifiedM
 }
 
 /**
- * P43: true if the message is for a height above the tip, on a branch of the chain that was abandoned when the
- * operators restarted the stuck table (a revival).
+ * P43: true if the message is for a height above the tip, and belongs to an abandoned branch of the chain. Operators
+ * can abandon a branch when they restart a stuck table (a revival).
  */
 export function isOfLostBranch(state: State, message: ConsensusMessage): boolean {
   switch (message.type) {

@@ -40,8 +40,8 @@ function broadcastProposal(context: StepContext, proposal: Extract<SlotMessage, 
   if (at.received === null) editRound(context, round).received = { proposal, from: null, statusSent: true, atMs };
   const bundle = bundleOf(context, round);
   if (bundle === null || at.commitment === null) return;
-  // The "proposed" note (an event for the trace and the web UI) is emitted here. The call of `recordProposal` below
-  // does not emit it, because our own proposal has already been recorded above.
+  // Emit the "proposed" note (an event for the trace and the web UI). `recordProposal`, called below, normally does
+  // that, but skips the note for our own proposal, because this function has already set the round's `received` field.
   const { txCount } = bundle.header;
   if (at.received === null)
     note(context, { type: "proposed", height, round, proposer: seat, blockId, carriedFrom, txCount });

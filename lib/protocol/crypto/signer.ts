@@ -30,9 +30,9 @@ export interface SigningKeyError {
 }
 
 /**
- * Generates a signing key.
- * @param subtle the platform's WebCrypto, with which the key is non-extractable where Ed25519 is supported. Without it,
- *   the key is 32 raw bytes.
+ * Generates a signing key. If WebCrypto is available and supports Ed25519, the key is non-extractable. Otherwise the
+ * key is 32 raw bytes.
+ * @param subtle the platform's WebCrypto, if it has one
  */
 export async function generateSigningKey(subtle?: SubtleCrypto): Promise<SigningKey> {
   const nonExtractable = subtle === undefined ? undefined : await generateNonExtractableKey(subtle);

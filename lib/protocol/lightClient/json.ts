@@ -1,6 +1,6 @@
 /**
- * The JSON representation of protocol values: the same fields in the same order, with bytes in lower-case hexadecimal.
- * The schemas of extras/gateway describe the same shapes.
+ * The JSON representation of protocol values. A value keeps its fields and their order, and its bytes become lower-case
+ * hexadecimal. The schemas of extras/gateway describe the same shapes.
  */
 import { toHex } from "@/lib/base/bytes";
 

@@ -1,6 +1,6 @@
 /**
- * Reads and verifies the two kinds of file that prove a transaction. A receipt proves the transaction's exact block.
- * The older inclusion proof shows only that the transaction was final at or before some height.
+ * Reads and verifies the two kinds of file that prove a transaction. A receipt proves the transaction's exact block. An
+ * inclusion proof, the older format, shows only that the transaction was final at or before some height.
  */
 
 import type { Bytes } from "@/lib/base/bytes";

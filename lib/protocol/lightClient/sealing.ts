@@ -18,9 +18,9 @@ export const sealingOf = (receipt: Placed): Pick<Params, "sealedMax"> =>
   sealingStep(receipt)?.params ?? receipt.sealed.genesis.params;
 
 /**
- * Finds the step of a receipt (a change of the validator set or an amendment) whose parameters tell whether sealing was
- * enabled at the transaction's block. That is the last step before the block, provided that the table had been amended
- * by then. Returns undefined if the genesis parameters are enough to tell.
+ * Returns the receipt's last step (a change of the validator set or an amendment) before the transaction's block. That
+ * step's parameters tell whether sealing was enabled at the block. Returns undefined if the genesis parameters are
+ * enough to tell, for example because the table had not been amended before the block.
  */
 export function sealingStep({ sealed: { genesis }, steps, height, tx }: Placed): SeatStep | undefined {
   // The genesis parameters suffice if they already enable sealing, because no amendment can turn sealing off. They also

@@ -60,8 +60,8 @@ export async function afterStep(
 }
 
 /**
- * Returns the validator set that must have certified this header. Returns undefined if `known` lacks a change of the
- * validator set, which shows in the header's `seatsAfter` (the hash of the set that applies after the block).
+ * Returns the validator set that must have certified this header. Returns undefined if the header's `seatsAfter` (the
+ * hash of the set that applies after the block) shows that `known` lacks a change of the validator set.
  */
 export function decidingSet({ tables, changedBy }: KnownSets, header: Header): ChainConfig | undefined {
   const table = tables.findLast(({ from }) => from <= header.height);
@@ -74,9 +74,9 @@ export function decidingSet({ tables, changedBy }: KnownSets, header: Header): C
  * is every header after the first:
  * - If a known validator set change happened at the ancestor's height, the ancestor must be the block that made that
  *   change. Otherwise the new set could forge earlier blocks, by certifying a block that descends from the forgeries.
- * - The ancestor's `seatsAfter` must be a known set. If the same validators have signed two changes in a row, the
- *   second change verifies without the first change. Without this rule, a proof could omit the first change, and so
- *   hide the parameters that applied between the two changes (P40).
+ * - The ancestor's `seatsAfter` must be a known set. Otherwise a proof could omit a change, and so hide the parameters
+ *   that applied until the next change (P40). The signatures alone do not reveal such an omission: if the same
+ *   validators have signed both changes, the second change verifies without the first.
  */
 export function checkDescent(headers: readonly Header[], known: KnownSets): Finding {
   for (const [i, header] of headers.entries()) {

@@ -1,6 +1,6 @@
 /**
  * The only list of the validator's optional features. Their hooks run in this order, which determines the order of the
- * state machine's effects. Reordering the list therefore requires a new rules version (see README.md).
+ * state machine's effects. If you reorder the list, increase the state machine's rules version (see README.md).
  */
 import { EXECUTION } from "@/lib/validator/machine/execution/feature";
 import { OPERATOR_REQUESTS, SEAT_REQUESTS } from "@/lib/validator/machine/requests/feature";
@@ -12,13 +12,13 @@ import { pumpJoin } from "@/lib/validator/machine/sync/join";
 
 export const FEATURES: readonly Feature[] = [
   SEAT_REQUESTS,
-  // The feature for sealed (encrypted) transactions can delay a vote and pass it on later, and that vote can finalize a
-  // block. This feature therefore runs before the entries below, which must see the finalized block.
+  // `SEALING` (encrypted transactions) can delay a vote and pass it on later, and that vote can finalize a block. The
+  // entries below must see the finalized block, so `SEALING` runs before them.
   SEALING,
   OPERATOR_REQUESTS,
-  // Catch-up sync is not optional. It is in this list so that it runs before `EXECUTION`, which must see the result.
-  // The node first tries to sync to its checkpoint, then to start from a recent block (an anchor), and then to download
-  // blocks.
+  // Catch-up sync is not optional. It is in this list so that it runs before `EXECUTION`, which must see the updated
+  // sync state. The node first tries to sync to its checkpoint, then to start from a recent block (an anchor), and then
+  // to download blocks.
   { onHandled: [pumpAncestry, pumpJoin, pumpSync] },
   EXECUTION,
 ];

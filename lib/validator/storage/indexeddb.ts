@@ -1,7 +1,7 @@
 /**
- * The engine on IndexedDB. Each engine transaction is one IndexedDB transaction, and `strict` writes wait for the disk.
- * If the browser closes the connection, or another tab asks to delete the database, the engine becomes unusable.
- * seats.ts names and creates the databases.
+ * Implements the store's key-value engine (engine.ts) on IndexedDB. Each engine transaction is one IndexedDB
+ * transaction, and `strict` writes wait for the disk. If the browser closes the connection, or another tab asks to
+ * delete the database, the engine becomes unusable. seats.ts names and creates the databases.
  */
 import { type DBSchema, type IDBPDatabase, type IDBPTransaction, unwrap } from "idb";
 import type { Bytes } from "@/lib/base/bytes";
@@ -11,8 +11,9 @@ import { type Identity, StorageError } from "./store";
 
 export interface Schema extends DBSchema, Record<TableName, { key: string; value: Bytes }> {
   /**
-   * The record `identity` holds the node's keys and role. It is stored as an object, because a CryptoKey can be cloned
-   * but not serialized. The record `born` holds the identity's hash, written when the store was created (birth.ts).
+   * The record `identity` holds the node's keys and role. That record is an object instead of bytes, because a
+   * CryptoKey can be cloned but not serialized. The record `born` holds the identity's hash, written when the store was
+   * created (birth.ts).
    */
   seat: { key: "identity" | "born"; value: Identity | Bytes };
 }
@@ -76,9 +77,9 @@ export function createIndexedDbEngine(database: IDBPDatabase<Schema>): IndexedDb
         await finish(transaction, changes, fresh);
         return { seen: await record };
       } catch (error) {
-        // Return undefined, meaning that nothing was written, if a key of `fresh` already existed (`ConstraintError`).
-        // An `AbortError` may have the same cause, because Chromium does not always say why it aborted a transaction
-        // during its commit.
+        // If a key of `fresh` already existed (`ConstraintError`), return undefined, meaning that nothing was written.
+        // Treat an `AbortError` the same way, because Chromium does not always say why it aborted a transaction during
+        // its commit, and an existing key may be the cause.
         if (lost === undefined && error instanceof DOMException && UNDONE.includes(error.name)) return undefined;
         throw explain(error);
       }

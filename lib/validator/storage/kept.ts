@@ -17,9 +17,9 @@ export function missingFrom(missing: Span | null, { height }: Kept): Span | null
 }
 
 /**
- * Returns the column of the first tile in this tier that pruning must keep. Tiles are the stored pieces of the log's
- * Merkle tree. This tile and the later ones are enough to compute the tree's right edge at any log size from `logIndex`
- * on, and to prove the inclusion of any ID from there on.
+ * Returns the column of the first tile in this tier that pruning must keep. A tile is a stored piece of the log's
+ * Merkle tree, a tier is one layer of tiles, and a column is a tile's index in its tier. The kept tiles are enough to
+ * compute the tree's right edge at any log size from `logIndex` on, and to prove the inclusion of any ID from there on.
  */
 export const firstKeptColumn = (tier: number, { logIndex }: Kept): number => Math.floor(logIndex / 256 ** (tier + 1));
 

@@ -16,7 +16,10 @@ export const readKept = async (reader: Reader): Promise<Kept> =>
 /** A block that changes the validator set. The block, its body and its ID record are never pruned. */
 export interface SetChange {
   readonly height: Height;
-  /** The log position of the block's first ID, which is the key of its ID record. Null if the block is damaged. */
+  /**
+   * The log position of the block's first transaction ID. The record that holds the block's transaction IDs is keyed by
+   * this position. Null if the block is damaged.
+   */
   readonly logIndex: number | null;
 }
 

@@ -2,15 +2,17 @@
  * The durable store of a validator: IndexedDB in a browser, memory in tests and the simulator, and SQLite in a Node.js
  * process. All of them pass the same contract tests (testing/contract.ts).
  *
- * The protocol depends on two guarantees. First, a write is one transaction. When its promise resolves, the whole batch
- * is durable. If it rejects, nothing was written, except after the error `failed`. Second, a vote slot, the record of
- * what this validator signed for one height, round and kind, never changes its first message (P16). A second write to
- * the slot returns the first message.
+ * The protocol depends on two guarantees:
+ * - A write is one database transaction. When its promise resolves, the whole batch is durable. If it rejects, nothing
+ *   was written, except after the error `failed`.
+ * - A vote slot keeps the first message that is written to it (P16), and a second write returns that first message. A
+ *   slot is the record of what this validator signed for one height, round and kind.
  *
  * Reads see all earlier writes of the same store object. If a second store object writes to the same data, the first
- * store sees three kinds of change immediately: to the slots, to the vote floor (the lowest height at which the
- * validator may sign), and to the promised attempt (the latest attempt at a genesis that the validator has
- * acknowledged). The first store sees all other changes only after it is reopened.
+ * store sees the changes only after it is reopened. The exceptions, which it sees immediately, are changes to:
+ * - the slots
+ * - the vote floor (the lowest height at which the validator may sign)
+ * - the promised attempt (the latest attempt at a genesis that the validator has acknowledged)
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { Header } from "@/lib/protocol/chain/header";
@@ -50,7 +52,7 @@ export interface Store {
    * @throws StorageError with one of these codes:
    * - `quota`: the disk is full. Nothing was written.
    * - `lost`: the database is gone, or the browser closed it.
-   * - `conflict`: the blocks do not follow the tip, or this store may not accept the genesis. Nothing was written.
+   * - `conflict`: the blocks do not follow the tip, or this store must refuse the batch's genesis. Nothing was written.
    * - `failed`: any other error. The batch may or may not have been written, so reopen the store and read it back.
    */
   write(batch: WriteBatch): Promise<WriteResult>;
@@ -85,8 +87,8 @@ export interface Store {
   /** Returns the span of heights that contains all skipped blocks that are still missing, or null if there are none. */
   missing(): Promise<Span | null>;
   /**
-   * Backfills consecutive blocks that the node skipped. A block whose height has been pruned since is left out.
-   * @param whole a span of heights that has all of its blocks after this write, or null. The store uses it to shrink
+   * Backfills consecutive blocks that the node skipped. Leaves out any block whose height has meanwhile been pruned.
+   * @param whole a span of heights in which no block is missing after this write, or null. The store uses it to shrink
    *   the span that `missing()` returns.
    */
   fill(blocks: readonly FinalBlock[], whole: Span | null): Promise<void>;

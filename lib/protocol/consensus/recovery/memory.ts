@@ -1,9 +1,10 @@
 /**
- * P17: restart and lost memory. A restarted validator waits for the Status of other validators before it votes. A
- * validator that receives one of its own votes and cannot find that vote in its store has lost memory. Such a validator
- * does not vote until it reaches its new vote floor, a height above every vote that it may have cast. If a vote with
- * the validator's own signature contradicts its store, another process is signing for the same seat, and the validator
- * stops voting (P16).
+ * P17: restart and lost memory. A restarted validator waits for the Status of other validators before it votes.
+ *
+ * If a validator receives a vote with its own signature, it compares the vote with its store:
+ * - If the store lacks the vote, the validator has lost memory. It does not vote until it reaches its new vote floor, a
+ *   height above every vote that it may have cast.
+ * - If the store contradicts the vote, another process is signing for the same seat. The validator stops voting (P16).
  */
 
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
@@ -21,8 +22,8 @@ import { broadcastStatus } from "./status";
 const FORGOTTEN_HEIGHTS = 3;
 
 /**
- * Checks a vote or proposal of our own seat against our store. Calls `enterAmnesia` if the store lacks the message, or
- * `standDown` if the store contradicts it, and returns true in both cases.
+ * True if this vote or proposal is from our own seat, and our store lacks or contradicts it. Also calls `enterAmnesia`
+ * if the store lacks the message, or `standDown` if the store contradicts it.
  */
 export function failsDoubleSignCheck(context: StepContext, vote: SlotMessage): boolean {
   const { seat, voteFloor, current } = context.state;
@@ -77,7 +78,8 @@ export function isAwaitingFloor({ seat, voteFloor, current, revival }: State, ta
 }
 
 /**
- * P17: starts the recovery of a validator that may have lost its votes. If it cannot recover, it becomes an observer.
+ * P17: starts the recovery of a validator that may have lost its votes. If the table is too small for a recovery
+ * (`canRecover`), the validator becomes an observer instead.
  */
 export function enterAmnesia(context: StepContext): void {
   const { n, q } = context.table;
@@ -141,11 +143,12 @@ export function endListening(context: StepContext): void {
 }
 
 /**
- * Raises the vote floor above every lost vote, once a quorum (q) of other validators has reported its final heights.
+ * Once a quorum (q) of other validators have reported their final heights, raises the vote floor above every lost vote.
  *
- * The new floor is safe for this reason. If this validator ever voted at height h, a quorum had voted to finalize
- * height h − 1, so each honest member of that quorum had finalized h − 2. Any two quorums share an honest validator, so
- * one of the reported heights is at least h − 2. Adding `FORGOTTEN_HEIGHTS` therefore gives a floor above h.
+ * Suppose that this validator once voted at height h. Then a quorum had voted to finalize height h − 1, so each honest
+ * member of that quorum had finalized h − 2. Any two quorums share an honest validator, so one of those honest members
+ * is among the validators that reported. The highest report is therefore at least h − 2, and adding `FORGOTTEN_HEIGHTS`
+ * gives a floor above h.
  */
 function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Height>): void {
   const { q } = context.table;
@@ -163,8 +166,8 @@ function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Hei
 
 export function onFloorRaised(context: StepContext, voteFloor: Height): void {
   const { mode } = context.state;
-  // The mode may have changed while the floor was being stored. A change of the validator set restarts the recovery,
-  // and a revival that lets voting resume (P43) ends the recovery.
+  // Do nothing if the mode changed while the vote floor was being stored. That happens if a change of the validator set
+  // has restarted the recovery, or if a revival that lets voting resume (P43) has ended the recovery.
   if (mode.type !== "amnesiac" || !mode.raising) return;
   editState(context).voteFloor = Math.max(voteFloor, context.state.voteFloor);
   editState(context).mode = { type: "active" };

@@ -81,9 +81,10 @@ function missedLeader(context: StepContext): Seat | null {
 
 /**
  * If a leader was marked as silent at this height, also marks every other validator that has not voted at this height.
+ * Without these marks, if several validators went offline together, the table would wait for a whole timeout for each
+ * of them. An observer makes no such marks, because it sees too few votes.
+ *
  * Call when a clearing phase ends, because by then every running validator has had time to vote in the failed round.
- * Without these marks, several validators that leave together would cost one deadline each. An observer makes no such
- * marks, because it sees too few votes.
  */
 export function markAbsent(context: StepContext): void {
   const { table, state } = context;
@@ -110,10 +111,9 @@ const hasVoted = ({ current }: State, seat: Seat): boolean =>
 function addMark(context: StepContext, seat: Seat, round: Round): void {
   const { bySeat, current } = context.state;
   if (bySeat.silent.some((each) => each.seat === seat)) return;
-  // If a validator's silent mark was cleared while it was still catching up, the validator is not marked again for
-  // `LAG_TICKS_MAX` ticks (a tick is half of `roundMs`), so that it can reach the tip. `returned` holds the tick at
-  // which the mark was cleared. With a new mark, this node would stop waiting for the validator, and the validator
-  // would fall behind again.
+  // Do not mark a validator whose last mark was cleared at most `LAG_TICKS_MAX` ticks ago, while it was still catching
+  // up. That validator needs time to reach the tip. With a new mark, this node would stop waiting for it, and it would
+  // fall behind again. `returned` holds the tick (a unit of half `roundMs`) at which the mark was cleared.
   if (tickOf(context) - (bySeat.returned?.get(seat) ?? -Infinity) <= LAG_TICKS_MAX) return;
   const [height, nowMs] = [current.height, context.now.monotonicMs];
   changeBySeat(context, { silent: [...bySeat.silent, { seat, height, markedMs: nowMs, toldMs: nowMs }] });
@@ -132,8 +132,9 @@ export function noteSkipped(context: StepContext, deadlineMs: number): void {
   const { table, state, now } = context;
   const { height, round, enteredAtMs } = state.current;
   if (now.monotonicMs - enteredAtMs >= (table.params.clearingMs + deadlineMs) / 2) return;
-  // Each node marks the validators that have not voted when its own clearing phase ends (`markAbsent`). Faster nodes
-  // may therefore have marked and skipped a leader that has no mark here yet. That round is reported as skipped too.
+  // The round also counts as skipped if only other nodes have marked its leader so far. That can happen because each
+  // node marks the validators that have not voted when its own clearing phase ends (`markAbsent`), and some nodes reach
+  // that point sooner.
   const missed = table.params.clearingMs > 0 && hasNewMark(state) ? missedLeader(context) : null;
   const seat = awaitedMark(table, state)?.seat ?? (missed !== null && !hasVoted(state, missed) ? missed : null);
   if (seat !== null) note(context, { type: "skipped", height, round, seat });
@@ -191,10 +192,11 @@ export function notePassed(context: StepContext): void {
 }
 
 /**
- * Clears the silent mark of a validator whose Status shows that it follows the chain, so that the table waits for that
- * validator again (invariant L20). Call for each Status of a validator that may vote. Votes alone cannot clear the mark
- * of a distant or slow validator: the other validators do not wait for a marked validator, so they have left the height
- * before its votes arrive.
+ * Clears a validator's silent mark if its Status shows that it is not far behind, so that this node waits for that
+ * validator again (invariant L20). Call for each Status of a validator that may vote.
+ *
+ * A vote clears the mark too, but that does not help a distant or slow validator. Its peers do not wait for it while it
+ * is marked, so they have left each height before its votes for that height arrive.
  */
 export function noteLag(context: StepContext, seat: Seat, height: Height): void {
   const { bySeat, current } = context.state;
@@ -207,17 +209,17 @@ export function noteLag(context: StepContext, seat: Seat, height: Height): void 
 }
 
 /**
- * A validator that is marked as silent still gets broadcasts for this many heights, and for at least `roundMs`. That is
- * long enough to hear from a validator that was marked by mistake, because a round trip takes less than `roundMs`. If
- * the broadcasts stopped sooner, a distant validator would have to sync before each round that it leads, and would miss
- * the deadline.
+ * Broadcasts to a silent validator stop only after it has been marked for more than this many heights, and for at least
+ * `roundMs`. A round trip takes less than `roundMs`, so a validator that was marked by mistake is heard in time. If the
+ * broadcasts stopped sooner, a distant validator would have to sync before each round that it leads, and would miss the
+ * deadline.
  */
 const LIVE_HEIGHTS = 4;
 
 /**
  * True if this seat has been silent for so long that it gets only a periodic Status instead of broadcasts, and must
- * follow the chain by block sync. An overloaded or paused validator would have to read all queued broadcasts before it
- * could catch up, whereas sync delivers many blocks in one message.
+ * follow the chain by block sync. Broadcasts would queue up at an overloaded or paused validator, which would have to
+ * read them all before it could catch up. Sync is faster, because it delivers many blocks in one message.
  */
 export function followsBySync(table: ChainConfig, state: State, seat: Seat | null): boolean {
   const { bySeat, current, mode } = state;

@@ -137,9 +137,9 @@ function withChange(context: Context, taken: readonly Pooled[], height: Height) 
   for (const [id, verdict] of hasRoom ? node.blocks.changes : []) {
     const change = verdict === "valid" ? pendingChange(node.table, height, pooledTx(node.pool, id)) : null;
     if (change === null) continue;
-    // The block may already be full. If the change is not among the selected transactions, it replaces the last of
-    // them, so that the block stays within the limit on transactions. More are then dropped from the end until the
-    // block is within the limit on bytes.
+    // Make room for the set change, because the block may already be full. If the change is not in `taken`, drop the
+    // last transaction, to stay within the limit on transactions. Then drop transactions from the end until the block
+    // is within the limit on bytes.
     const kept = taken.filter((other) => other.id !== id);
     if (kept.length === taken.length) kept.pop();
     const changeBytes = encodedTxBytes(present(pooledTx(node.pool, id), "a pending change"));

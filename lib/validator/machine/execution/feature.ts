@@ -22,18 +22,20 @@ const FEW_REPORTS_MS = 1_000;
  */
 const DOUBT_MS = 15_000;
 /**
- * P34: decides when a node on a table with state certificates has caught up for the first time. Until then the node's
- * validator set may be outdated, so its executor must not trust any votes. No node can prove that it has the newest
- * block, so the node counts as caught up after a period without proof that it is behind. That period is longer if few
- * peers confirm the node's height, or if a peer claims a later height.
+ * P34: on a table with state certificates, sets `hasCaughtUp` when the node has caught up for the first time. Until
+ * then the node's validator set may be outdated, so the executor must not trust that set's votes.
+ *
+ * No node can prove that it has the newest block, so the node counts as caught up after a period without proof that it
+ * is behind. That period is longer if few peers confirm the node's height, or if a peer claims a later height.
  */
 function noteCaughtUp({ node, now }: Context, { height: before }: Handled): void {
   const { execution, core, table } = node;
   if (execution === undefined || execution.hasCaughtUp) return;
   const waitMs = isProvenBehind(node) ? null : waitMsOf(node);
   // The node counts as caught up after `waitMs` without a sign that it is behind. Restart that period if this input has
-  // advanced the tip by many blocks, or past a validator set change. Such a jump may be the only sign, because a peer's
-  // later height cannot be verified while the node lacks the set changes below that height (P33).
+  // advanced the tip by many blocks, or past a validator set change. Such a jump shows that the node was behind, and
+  // there may be no other proof: the node cannot verify a peer's later height while it lacks the set changes below that
+  // height (P33).
   const hasLeapt = core.tip.height > before + LAG_MAX || table.from > before + 1;
   if (waitMs === null || hasLeapt) execution.quietSinceMs = null;
   if (waitMs === null) return;
@@ -41,8 +43,8 @@ function noteCaughtUp({ node, now }: Context, { height: before }: Handled): void
   if (now.monotonicMs < execution.quietSinceMs + waitMs) return;
   execution.hasCaughtUp = true;
   execution.quietSinceMs = null;
-  // Sync downloads only the transaction IDs of blocks when the node is more than `farBehind` blocks behind. If
-  // `skipIfLong` has lowered that threshold, restore the default, because from now on the executor needs every block.
+  // If `skipIfLong` has lowered `farBehind`, restore the default, because from now on the executor needs the block
+  // bodies. A node that is more than `farBehind` blocks behind skips the bodies, and syncs only the transaction IDs.
   if (node.sync.farBehind === SKIPPING_BLOCKS) node.sync.farBehind = FAR_BEHIND;
 }
 

@@ -85,8 +85,8 @@ export function oweFinal({ node }: Context, blocks: readonly StoredBlock[]): voi
   if (!mayAnswer(node)) return;
   markUnseen(node, Math.max(from, node.core.tip.height + 1), tip + 1 - blocks.length);
   for (const block of blocks) if (block.header.height >= from) owe(node, block);
-  // Keep the envelopes themselves in memory only for the newest blocks, whose writes may be unfinished. Older ones can
-  // be read from the store, so a backlog of unanswered envelopes takes memory only for their IDs (P23).
+  // Keep the envelopes themselves in memory only for the newest blocks, whose writes may be unfinished. The envelopes
+  // of older blocks can be read from the store, so a backlog of unanswered envelopes takes memory only for IDs (P23).
   for (const [height, owed] of node.answering.owed) if (height <= tip - UNSTORED_MAX) owed.envelopes = null;
 }
 

@@ -45,8 +45,9 @@ function respond(context: Context, { input: { type }, height }: Handled): void {
   const { node } = context;
   if (!node.table.params.sealedMax) return;
   pumpAnswering(context, node.core.tip.height > height);
-  // A proposer may be delaying its block until more answers (validators' key shares) arrive. Check again only after
-  // these inputs, because no other input adds to the mempool or delivers this validator's newly signed answers.
+  // This validator may be delaying its proposal until more answers (validators' key shares) arrive. Only the three
+  // inputs below can end that delay, because no other input adds to the mempool or delivers this validator's newly
+  // signed answers.
   const mayEndWait = type === "lookedUp" || type === "written" || type === "envelopesAnswered";
   if (node.answering.isAwaited && mayEndWait) resumeBuild(context);
 }

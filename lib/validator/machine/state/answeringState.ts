@@ -28,8 +28,8 @@ export interface Answering {
   readonly recent: Map<Height, RecentBlock>;
   /**
    * The answers that the node discarded with its mempool when it skipped ahead to a recent block (an anchor). Maps each
-   * answer's ID to the height of the answered block. These answers may not be final, whereas any other answer in
-   * `recent` counts as final once it has left the mempool.
+   * answer's ID to the height of the answered block. Normally an answer in `recent` counts as final once it has left
+   * the mempool. These answers are the exception: they have left the mempool, but might not be final.
    */
   readonly dropped: Map<TxId, Height>;
   /** True while an `answerEnvelopes` effect runs. Only one runs at a time. */
@@ -40,9 +40,9 @@ export interface Answering {
    */
   isAwaited: boolean;
   /**
-   * The backoff for proposing a validator set change; null before the first attempt. Validators whose own answers are
-   * not final yet may refuse such a proposal (sealing/rules/proposing.ts). This validator may propose the change again
-   * at height `from`. After that attempt, it waits for another `pause` heights.
+   * The backoff for proposing a validator set change; null before the first attempt. An attempt can fail, because
+   * validators whose own answers are not final yet may refuse the proposal (sealing/rules/proposing.ts). `from` is the
+   * first height at which this validator may try again. `pause` is how many heights it waits after that next attempt.
    */
   retry: { readonly from: Height; readonly pause: number } | null;
 }
@@ -139,8 +139,8 @@ export const hasAnswered = ({ owed, signed, unseen, lostHeight }: Answering, pro
 
 /**
  * Returns the lowest height whose block this validator may still have to read, or infinity if there is no such height.
- * Blocks with signed answers count too: a signed answer is only in memory, so after a restart the validator signs it
- * again from the block.
+ * A block is needed until this validator's answers to it are final. Until then the signed answers are only in memory,
+ * so after a restart the validator must read the block and sign them again.
  */
 export const firstNeeded = ({ owed, unseen, signed }: Answering): Height =>
   Math.min(...owed.keys(), ...unseen, ...[...signed.values()].map(({ height }) => height));

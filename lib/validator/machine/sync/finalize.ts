@@ -44,8 +44,8 @@ export function decideBlock(context: Context, blockId: BlockId, certificate: Fin
   // If sync is already writing blocks, there is nothing to do: those blocks start at this height, so they include the
   // decided block.
   if (node.finalized.writing !== null) return;
-  // P34: ignore a consensus decision below the trusted checkpoint. That height was decided long ago, perhaps with votes
-  // of this node that it has since lost. The node gets the height's block through sync instead.
+  // P34: ignore a consensus decision below the trusted checkpoint, and get that height's block through sync instead.
+  // The height was decided long ago. This node may even have voted at that height, and lost the record of its votes.
   if (isBelowCheckpoint(node)) return;
   const block = present(assembled(node.blocks.assembly, blockId), "the body of a block that is decided");
   const grown = present(node.blocks.examined.get(blockId)?.grown, "the log after a block that is decided");
@@ -82,9 +82,9 @@ export function writeFinal(
   );
   node.finalized.writing = writing;
   // `steps` is set only if the block is an anchor: the node skips all earlier blocks, and starts its history at this
-  // block. The node cannot detect duplicate transactions (see `hasWindow`) until sync has downloaded the transaction
-  // IDs that follow the anchor. Those IDs are enough, because an anchor is at least one deduplication window behind the
-  // tip of the peer that sent the anchor.
+  // block. To detect duplicate transactions, the node needs a whole deduplication window of IDs (see `hasWindow`), so
+  // it must first sync the IDs that follow the anchor. Those IDs fill the window, because an anchor is at least one
+  // window behind the tip of the peer that sent the anchor.
   if (writing.steps !== undefined)
     node.kept = { height: last.header.height, logIndex: last.header.logSize - last.header.txCount };
   push(context, writing, certificate, { type: "final", tip: tipOf(last.header, last.blockId), certificate }, beside);
@@ -107,8 +107,9 @@ function push(
   // List only the set changes before the anchor. If the anchor block itself changes the set, the store records that
   // change as it does for any other final block.
   const earlier = steps?.filter(({ header }) => header.height < last.header.height);
-  // P34: a set change that removes this validator disables its voting permanently. If the node is skipping to an
-  // anchor, the changes below the checkpoint do not have that effect, because former validators may have forged them.
+  // P34: a set change that removes this validator disables its voting permanently. If the node is skipping ahead to an
+  // anchor, only the skipped changes at or above its trusted checkpoint count, because former validators may have
+  // forged the earlier ones.
   const proven = steps?.filter(({ header }) => header.height >= (node.checkpoint?.height ?? 0)) ?? [];
   const newest = steps?.at(-1);
   const isReplacedByAny = [set, ...proven].some((next) => isReplaced(node, next));
@@ -194,8 +195,9 @@ function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: 
   forgetHeight(context);
   const pool = { type: "pool", waiting: proposable(node) } as const;
   const decided = { type: "decided", tip, certificate } as const;
-  // If the validator set has changed, queue the input `decided` first, which moves the consensus core to the next
-  // height. In the opposite order, the core would handle the `pool` input at the old height, but with the new set.
+  // `decided` moves the consensus core to the next height, and `pool` tells the core how many transactions are waiting.
+  // If the validator set has changed, queue `decided` first. Otherwise the core would handle `pool` at the old height,
+  // but with the new set.
   context.queue.push(
     ...(set === null ? [pool, decided] : [{ ...decided, seating: enterSet(node, set, tip.height) }, pool]),
   );
