@@ -79,8 +79,8 @@ export function appliedParams(before: Params, seats: number, { values, keys }: A
     if (isListed) params = { ...params, [list]: [...(others ?? []), key].toSorted() };
     else if (others !== undefined) params = { ...params, [list]: others };
   }
-  // Validate with the default deduplication window instead of the table's own. No amendment changes the window, so it
-  // needs no check here, and the simulator uses windows that `validateParams` would refuse.
+  // Validate with the default deduplication window, because the simulator's tables have windows that `validateParams`
+  // would refuse. The table's own window needs no check here, because no amendment changes it.
   const error = validateParams({ ...params, dedupWindow: DEDUP_WINDOW }, seats) ?? validateLowering(before, params);
   if (error !== undefined) return err(error);
   return equalBytes(pack(unboundedParamsPart, before), pack(unboundedParamsPart, params)) ? err(NO_CHANGE) : ok(params);

@@ -47,8 +47,8 @@ export interface CheckContext {
   /** The configuration whose validator set decides `height`, or "unknown" if this node does not know that set (P30). */
   tableAt(height: Height): ChainConfig | "unknown";
   /**
-   * The current height. Commitments and proposals can be checked only at this height, because the check needs the
-   * height's VRF seed, and `seed` is the only one available.
+   * The current height. Commitments and proposals can be checked only at this height. Their check needs the VRF seed of
+   * their height, and this context has only the current height's seed (`seed`).
    */
   readonly height: Height;
   readonly seed: Seed;
@@ -132,9 +132,9 @@ export function mintVerified(
     checks.known ?? Object.assign({}, commitment, { beta: beta as Bytes });
   if (message.type === "commitment") return { ...message, commitment: withBeta(message.commitment) } as VerifiedMessage;
   if (message.type !== "proposal") return message as VerifiedMessage;
-  // A proposal lacks a VRF output (no new `beta`, and none in `checks.known`) in only one case: it is for a later
-  // height, and this validator's own seat has signed it (P17). In that case `bundleChecks` lists only the proposal's
-  // signature. The rest of the bundle is therefore unverified, so return only the proposal.
+  // If the proposal has no VRF output (neither `beta` nor `checks.known`), return it without the rest of its bundle.
+  // This happens only for a proposal that this validator's own seat has signed for a later height (P17). For such a
+  // proposal, `bundleChecks` lists only the proposal's signature, so the rest of the bundle is unverified.
   if (beta === null && checks.known === null)
     return { type: "ownProposal", proposal: message.bundle.proposal } as VerifiedMessage;
   return {
@@ -213,9 +213,9 @@ function certificateChecks(certificates: readonly Certificate[], context: CheckC
 }
 
 /**
- * True if `vote`, from a received certificate, is byte for byte the already counted vote `known`. Its signature then
- * needs no check. The signatures must be equal too, not only the voted values, because this node forwards the
- * certificate, and so every signature in it must be valid.
+ * True if `vote`, from a received certificate, is identical to `known`, a vote that this node has already counted. The
+ * signature of `vote` then needs no check. Equal voted values are not enough: the signatures must be equal too.
+ * Otherwise this node could accept, and then forward, a certificate that contains an invalid signature.
  */
 const isSameVote = (known: Vote | null, vote: Vote): boolean =>
   known !== null &&

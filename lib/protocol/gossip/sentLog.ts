@@ -16,7 +16,7 @@ export interface SentLog {
   drainedAtMs: number;
   /**
    * When `copies` may be cleared. This is later than `drainedAtMs`, because the link may be even slower than assumed.
-   * If the peer then requests a transaction again, the log must still know that this node has already sent it.
+   * On such a link the peer requests a transaction again, and `copies` must still show that it was already sent.
    */
   keptUntilMs: number;
 }
@@ -24,8 +24,8 @@ export interface SentLog {
 interface Copy {
   /**
    * The ID that this node named as the transaction's predecessor when it sent this copy. The predecessor is the
-   * previous transaction that was submitted to the same node. Null means that no predecessor was pending, and undefined
-   * means that this node did not know the predecessor.
+   * previous pending transaction in the same mempool queue (lane). Null means that no predecessor was pending.
+   * Undefined means that this node could not name the predecessor.
    */
   readonly after: TxId | null | undefined;
   untilMs: number;
@@ -35,9 +35,9 @@ interface Copy {
 /** The assumed speed of a link, 200 kbit/s. That is the speed of one of five links that share an uplink of 1 Mbit/s. */
 const SLOW_BYTES_PER_MS = 25;
 /**
- * The shortest estimated time in the send queue for which a sent transaction counts as in transit. With a shorter
- * queue, the transaction arrives before the peer would request it. If the peer requests it anyway, the peer really
- * lacks it, so this node sends it again.
+ * A sent transaction counts as in transit only if its estimated time in the send queue is at least this long. With a
+ * shorter queue, the transaction arrives before the peer would request it. A request then means that the peer really
+ * lacks the transaction, so this node sends it again.
  */
 const QUEUED_MIN_MS = 150;
 /**
@@ -46,9 +46,9 @@ const QUEUED_MIN_MS = 150;
  */
 export const QUEUED_MAX_MS = 15_000;
 /**
- * The time after which a sent transaction counts as lost, measured from the first request for it that this node has
- * ignored because the transaction might be in transit. If the peer still requests the transaction after this time, this
- * node sends it again. For example, the peer may have dropped it because a buffer was full.
+ * How long this node ignores a peer's requests for a transaction that may be in transit, counted from the first ignored
+ * request. If the peer still requests the transaction after this time, the copy counts as lost, and this node sends
+ * another. For example, the peer may have dropped the first copy because a buffer was full.
  */
 export const LOST_AFTER_MS = 3_000;
 /** P23: the maximum number of entries in a link's `copies`. That many entries take about 2 MB of memory. */
@@ -68,26 +68,26 @@ export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"],
   const queuedMs = Math.min(QUEUED_MAX_MS, Math.max(0, log.drainedAtMs - nowMs) + bytes / SLOW_BYTES_PER_MS);
   log.drainedAtMs = nowMs + queuedMs;
   const isRepeated = log.copies.has(id);
-  // The estimated send queue is short, so do not ignore later requests for this ID. Still record the ID, so that this
-  // node notices if it sends the ID a second time. That can happen if other links fill the shared uplink, which makes
-  // this link slower than estimated.
+  // If the estimated send queue is short, later requests for this ID are served at once. Record the copy anyway, so
+  // that a second copy is recognized as a repeat. The peer may well request a second copy: if other links fill the
+  // shared uplink, this link is slower than estimated.
   if (queuedMs < QUEUED_MIN_MS) {
     remember(log.copies, id, { after, untilMs: nowMs, isRepeated }, COPIES_MAX);
     return;
   }
   log.keptUntilMs = log.drainedAtMs + QUEUED_MAX_MS;
-  // Ignore requests for this ID until the data has probably arrived. If this node has sent the same ID before, the link
-  // is probably slower than assumed, so ignore them for twice as long.
+  // Ignore requests for this ID until the copy has probably arrived. If this is not the first copy, the link is
+  // probably slower than assumed, so ignore the requests for twice as long.
   const untilMs = nowMs + (isRepeated ? Math.min(QUEUED_MAX_MS, 2 * queuedMs) : queuedMs);
   remember(log.copies, id, { after, untilMs, isRepeated }, COPIES_MAX);
 }
 
 /**
- * Decides whether to respond to a peer's request for a transaction or block. False means that the request is ignored,
- * because an earlier copy may still be in transit.
- * @param isNews takes the predecessor that was sent with the earlier copy. Returns true if this node would now name a
- * different predecessor, so that the peer may need a new copy.
- * @param isUrgent whether a round depends on the transaction, which justifies one more copy
+ * Decides whether to respond to a peer's request for a transaction or block. Returns false if the request should be
+ * ignored, because an earlier copy may still be in transit.
+ * @param isNews called with the predecessor (the transaction that must come first) that the earlier copy named. It
+ *   returns true if this node would now name a different predecessor, which justifies one more copy.
+ * @param isUrgent whether a round depends on the transaction, which also justifies one more copy
  */
 export function takeRequest(
   log: SentLog,
@@ -98,8 +98,8 @@ export function takeRequest(
 ): boolean {
   const copy = log.copies.get(id);
   if (copy === undefined || nowMs >= copy.untilMs) return true;
-  // This node has already sent the ID twice. If neither copy has arrived, the link is slow, and a third copy would only
-  // slow it further.
+  // Ignore the request if this node has already sent two copies. If neither has arrived, the link is slow, and a third
+  // copy would only slow it further.
   if (copy.isRepeated) return false;
   if (isUrgent || isNews(copy.after)) return true;
   copy.untilMs = Math.min(copy.untilMs, nowMs + LOST_AFTER_MS);

@@ -33,8 +33,8 @@ export interface Sync extends Reach, Coverage {
   /** The size and duration of each peer's last large response, from which sync estimates the peer's bandwidth. */
   readonly transfers: Map<PeerId, Transfer>;
   /**
-   * The last block that sync held off requesting, and since when. Sync holds off while the node is already receiving
-   * that block's transactions outside sync, so that they are not downloaded twice.
+   * The height of the last block whose request sync has postponed, and when the postponement began. Sync postpones the
+   * request while the block's transactions are already arriving outside sync, so that they are not downloaded twice.
    */
   postponed: { readonly height: Height; readonly sinceMs: number } | null;
   readonly banned: Set<PeerId>;
@@ -80,9 +80,9 @@ export interface Newest {
 }
 
 /**
- * Bounds of the request timeout. If the validator's own link is slow, duplicate requests would slow it down further.
- * The timeout therefore doubles while no response arrives. After a response, the timeout is set to twice the time that
- * the response took.
+ * Bounds of the request timeout. After a response, the timeout is set to twice the time that the response took. When a
+ * request times out, the timeout doubles. The cause may be this node's own slow link, and repeating requests too soon
+ * would slow that link further.
  */
 const TIMEOUT_MIN_MS = 5_000;
 const TIMEOUT_MAX_MS = 80_000;
@@ -145,11 +145,12 @@ export function noteHead(sync: Sync, peer: PeerId, height: Height): void {
 }
 
 /**
- * P34: stops trusting `goal` (the height that sync aims for) once its certificate is too old. Adds `changes` to
- * `goalAge`, the number of validator set changes since that certificate was verified. After `changesMax` changes, each
- * of the certificate's signers may be a former or a faulty validator. `goal` then falls back to the tip or the
- * checkpoint, and `era` (the newest known range of round numbers) to the tip's era, until a peer proves them again.
- * Returns true if `goal` was lowered.
+ * P34: lowers `goal` (the height that sync aims for) if its certificate is too old to trust, and then returns true.
+ * Each call adds `changes` to `goalAge`, the number of validator set changes since that certificate was verified.
+ *
+ * After `changesMax` changes, all honest signers of the certificate may have left the set. `goal` then falls back to
+ * the tip or the checkpoint, whichever is higher. `era` (the newest known range of round numbers) falls back to the
+ * tip's era. A peer can raise both again with a new certificate.
  * @param tip the certificate of the newest final block
  */
 export function ageGoal(
@@ -194,9 +195,11 @@ export function dropPeer(sync: Sync, peer: PeerId): void {
 }
 
 /**
- * Stops waiting for a request that may be lost, because the peer has restarted or this node was cut off. A late
- * response is still accepted. The peer moves to the end of the order in which peers are asked. Otherwise a faulty peer
- * could withhold the next blocks: it would feign a restart after each request, and be asked first again.
+ * Stops waiting for a peer's response that may be lost, because the peer has restarted or this node was disconnected. A
+ * late response is still accepted.
+ *
+ * Also ranks the peer last for future requests. If the peer kept its rank, it could stall the sync: it would feign a
+ * restart after each request, and then be the first to be asked again.
  */
 export function forgetRequest(sync: Sync, peer: PeerId, nowMs: number): void {
   const request = sync.requests.get(peer);
@@ -239,9 +242,9 @@ export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: 
   const held = sync.ranges.get(range.from);
   if (count === 0) {
     sync.empty.set(peer, request.askedAtMs);
-    // A response must end with a block that has a certificate. This response may be empty because the peer has no
-    // certificate for the last requested block. A longer request could end at a later block that has one, but a request
-    // stops where a downloaded range begins. So drop the downloaded range that follows the requested blocks.
+    // Drop the downloaded range that follows the requested blocks, so that the next request can be longer. (A request
+    // stops where a downloaded range begins.) A longer request may succeed where this one failed: a response must end
+    // with a block that has a certificate, and the peer may have a certificate only for a later block.
     sync.ranges.delete(request.from + request.count);
   } else if (held === undefined || count > countIn(held.range)) sync.ranges.set(range.from, { peer, range });
   if (range.type === "range" && count > 0 && request.count > RANGE_BLOCKS_MAX)
@@ -325,9 +328,9 @@ export function requestsDue(sync: Sync, tipHeight: Height, nowMs: number, applie
 }
 
 /**
- * Switches to an outline if every peer has responded that it lacks the next block. The peers may have skipped that
- * block themselves and have only its transaction IDs. Without this switch, a validator that the quorum needs could wait
- * forever.
+ * Switches to requesting an outline (transaction IDs instead of whole blocks) if every peer has responded that it lacks
+ * the next block. The peers may have skipped that block themselves, and have only its transaction IDs. Without this
+ * switch, this node could wait for the block forever, even if the other validators need its vote for a quorum.
  */
 function noteLack(sync: Sync, next: Height, nowMs: number): void {
   const { heads, requests, ranges, empty, lacked, wholeUntil } = sync;
@@ -335,7 +338,8 @@ function noteLack(sync: Sync, next: Height, nowMs: number): void {
   if (sync.refused?.height !== next) sync.refused = { height: next, sinceMs: nowMs };
   const isLacked = [...heads.keys()].every((peer) => empty.has(peer) || sync.sending.has(peer));
   // Normally, switch to an outline only when no request is open. But a peer that keeps reconnecting always has an open
-  // request. So switch anyway once `2 * TIMEOUT_MAX_MS` has passed since a peer first lacked this block.
+  // request, and could prevent the switch forever. So switch anyway `2 * TIMEOUT_MAX_MS` after a peer first responded
+  // that it lacks the block `next`.
   if (!(isLacked && requests.size + ranges.size === 0) && nowMs - sync.refused.sinceMs < 2 * TIMEOUT_MAX_MS) return;
   for (const peer of [...requests.keys()]) forgetRequest(sync, peer, nowMs);
   sync.lacked = next;
@@ -380,9 +384,9 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   const asked = [...requests.values()].filter(({ from, count }) => holdsNext(from, count));
   const [first, latest] = [asked[0], asked.at(-1)];
   if (first === undefined || latest === undefined) return null;
-  // The delay before a duplicate request follows the quickest peer's response time: if even that peer is slow, this
-  // node's own link is probably the bottleneck. To avoid congesting that link, the delay doubles for the third
-  // duplicate request and for each later one.
+  // Wait before sending a duplicate request. The delay grows with the quickest peer's response time, because if even
+  // that peer is slow, this node's own link is probably the bottleneck. From the third duplicate request on, the delay
+  // doubles each time, so that the duplicates do not congest that link.
   const usualMs = Math.max(SECOND_ASKED_MIN_MS, Math.min(timeoutMs / 2, 2 * Math.min(...paces.values())));
   const waitedMs = nowMs - latest.askedAtMs;
   if (waitedMs < doubled(usualMs, Number.POSITIVE_INFINITY, Math.max(0, asked.length - 2))) return null;
@@ -395,16 +399,15 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   if (to === undefined) return null;
   const count = first.from + first.count - next;
   const sample = Math.min(count, SAMPLE_BLOCKS.most, Math.max(SAMPLE_BLOCKS.first, next - first.from));
-  // Guess whether the late peer's response is still in transit. If so, the second peer may be asked for only a few
-  // blocks, to avoid downloading the whole range twice. The guess is yes if the late peer has delivered a large
-  // response before, or if it is not marked as failed. `putLast` marks a peer as failed by setting its entry in `paces`
-  // to `TIMEOUT_MAX_MS` or more.
+  // Guess whether the late peer is still sending its response. If it is, a request for only a few blocks avoids
+  // downloading the whole range twice. Assume that the late peer is still sending if it has delivered a large response
+  // before, or has not failed. (A failed peer has `TIMEOUT_MAX_MS` or more in `paces`: see `putLast`.)
   const mayBeSending = [...requests].some(
     ([peer, request]) => request === first && (transfers.has(peer) || (paces.get(peer) ?? 0) < TIMEOUT_MAX_MS),
   );
-  // A request for more than `RANGE_BLOCKS_MAX` blocks asks for an outline (only the blocks' transaction IDs). If such a
-  // request is late, never ask the second peer for only a few blocks. An outline must start right after the tip, so
-  // applying those few blocks would make the late outline useless.
+  // If the late request is for an outline (more than `RANGE_BLOCKS_MAX` blocks), never ask the second peer for only a
+  // few blocks. Applying those blocks would advance the tip. The late outline would then be useless, because an outline
+  // must start right after the tip.
   const isSample = mayBeSending && (to !== quicker || !transfers.has(to)) && first.count <= RANGE_BLOCKS_MAX;
   if (to !== quicker && first.count > RANGE_BLOCKS_MAX) return null;
   return askPeer(sync, to, { from: next, count: isSample ? sample : count }, nowMs);
@@ -413,7 +416,10 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
 const allowedMs = (transfer: Transfer, { count }: Request): number =>
   Math.min(TIMEOUT_MAX_MS, 2 * expectedMs(transfer, count));
 
-/** The timeout of a request. It is at least twice the time that the quickest measured peer would need to respond. */
+/**
+ * Returns the timeout of a request: the shared `timeoutMs`, or longer if the request is large. A large request gets
+ * twice the time that the peer with the best measured bandwidth would need to respond, up to `TIMEOUT_MAX_MS`.
+ */
 function timeoutOf({ timeoutMs, transfers }: Sync, request: Request): number {
   const allowed = [...transfers.values()].map((transfer) => allowedMs(transfer, request));
   return allowed.length === 0 ? timeoutMs : Math.max(timeoutMs, Math.min(...allowed));
@@ -435,8 +441,9 @@ function giveUpLate(sync: Sync, nowMs: number): void {
 }
 
 /**
- * A peer whose request has timed out gets no new request while it may still be sending the response (`sending`). This
- * function ends that pause once the response has arrived, is no longer needed, or counts as lost.
+ * Lets peers be asked again after a timeout. A peer whose request has timed out is listed in `sending`, and gets no new
+ * request, because it may still be sending the response. The peer leaves that list once the response has arrived, is no
+ * longer needed, or counts as lost.
  */
 function releaseSenders({ sending, overdue }: Sync, tipHeight: Height, nowMs: number): void {
   for (const [peer, lostAtMs] of sending) {

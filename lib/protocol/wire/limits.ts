@@ -41,8 +41,8 @@ export const HEADERS_MAX = 2_048;
 /** The maximum number of validator set changes in one response to `wantAnchor`: about 1 MiB with 64 seats. */
 export const ANCHOR_STEPS_MAX = 64;
 /**
- * The maximum number of Merkle tiles (stored parts of the transaction log's tree) in one `anchor` message: one for each
- * tier of the largest possible log.
+ * The maximum number of Merkle tiles (stored parts of the transaction log's tree) in one `anchor` message. The message
+ * has at most one tile for each tier (8 levels of the tree), and the largest possible log has this many tiers.
  */
 export const EDGE_TILES_MAX = 7;
 /** The maximum size of one Merkle tile in an `anchor` message. A completely filled tile has 10,880 bytes. */
@@ -64,8 +64,9 @@ export const OWN_PUSHED_TX_BYTES_MAX = 16 * KIB;
 
 /**
  * The wire level: a number that tells a peer which of the newer messages a node can decode. Every node announces its
- * level on every link, but only nodes of the previous release read it. Until a peer has announced this level, such an
- * older node sends that peer neither the `standing` message (the node's software version and its operator's requests),
- * nor the blocks of a table whose parameters have changed.
+ * level on every link, but only nodes of the previous software release read it. Such an older node withholds two things
+ * from a peer until the peer has announced this level:
+ * - the `standing` message, which reports the older node's software version and its operator's requests
+ * - the blocks of a table whose parameters have changed
  */
 export const WIRE_LEVEL = 2;

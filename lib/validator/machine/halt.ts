@@ -13,7 +13,7 @@ export const forkWrite = (fork: Fork): NodeEffect => ({
   purpose: { type: "fork" },
 });
 
-/** Cuts off the effects of an input that revealed a fork, so that the write that stores the fork is the last effect. */
+/** Returns the effects up to and including the write that stores the fork, and drops all later effects. */
 export const untilFork = (effects: readonly NodeEffect[]): NodeEffect[] =>
   effects.slice(0, effects.findIndex((it) => it.type === "write" && it.purpose.type === "fork") + 1);
 

@@ -35,7 +35,7 @@ const FORMER_SET = ignore("stale", "got a message that its sender may have check
 
 /**
  * Returns a function that gives the verdict on this message if one of its checks fails. Call `verdictsOn` before the
- * checks begin, because the node may advance while they run.
+ * checks begin. The verdict depends on the node's height and validator set, which may change while the checks run.
  */
 export function verdictsOn(node: NodeState, message: WireMessage): (failed: FailedCheck) => Verdict {
   const ahead = claimedHeight(node, message);

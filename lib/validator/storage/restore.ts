@@ -23,8 +23,8 @@ export const restoreBlock = (engine: Engine, block: FinalBlock): Promise<readonl
   });
 
 /**
- * Stores backfilled blocks, and resolves to the ID records that were written. The write is `relaxed`, because blocks
- * that are lost in a crash are fetched again.
+ * Stores backfilled blocks, and resolves to the records of transaction IDs that were written. The write does not wait
+ * for the disk (`relaxed`), because blocks that are lost in a crash are fetched again.
  */
 export const fillBlocks = (
   engine: Engine,
@@ -46,8 +46,8 @@ export const fillBlocks = (
 
 /**
  * Returns the changes that make the stored transaction IDs match these consecutive blocks. Normally the IDs are already
- * stored, and at most their block heights need correcting. If the record that held them is damaged, each affected block
- * gets a new record of its own.
+ * stored, and only the block heights that are stored with them may need correcting. If a block's IDs were in a damaged
+ * record, they are written to a new record, one for each such block.
  */
 async function idsOf(
   reader: Reader,
@@ -72,9 +72,9 @@ async function idsOf(
 const remove = (table: TableName, key: string): Change => ({ type: "remove", table, range: only(key) });
 
 /**
- * Corrects the block heights that an ID record lists for its IDs, and returns the corrected record. Returns an empty
- * list if the heights already agree with these blocks. The heights can be wrong, because until the blocks arrived they
- * were as a peer reported them, and unverified.
+ * Corrects the block heights in a record of transaction IDs. Returns a list with the corrected record, or an empty list
+ * if the heights already agree with `blocks`. The heights can be wrong if the record was written before the blocks
+ * arrived, because they were then as a peer reported them, and unverified.
  */
 function withHeights({ first, record }: Placed, blocks: readonly FinalBlock[]): Placed[] {
   const filled: Filled[] = [];

@@ -1,7 +1,7 @@
 /**
  * The seats that are stored in this browser. Each seat has its own database, named after the schema, the room and the
- * signing key. A seat's database tables, key and initial metadata records are created in one transaction (P17). A new
- * schema gives a new name, so no database is upgraded while a tab uses it.
+ * signing key. One database transaction creates a seat's database tables, key and initial metadata records (P17).
+ * Because the name contains the schema, a new schema means a new database, so none is upgraded while a tab uses it.
  */
 
 import { deleteDB, type IDBPDatabase } from "idb";
@@ -33,7 +33,7 @@ export function seatName(roomCode: string, publicKey: Bytes): string {
 }
 
 /**
- * Creates a seat.
+ * Creates the database of a new seat in this browser, and returns the seat's open store.
  * @param publicKey the public key of the identity's signing key
  * @throws StorageError `conflict` if the seat already exists, or `blocked`, `newer`, `quota`, `failed`. If the browser
  *   cannot store this kind of key, `isKeyRefused` (keyRefusal.ts) is true for the error.
@@ -116,8 +116,8 @@ export async function retireSeat(name: string): Promise<void> {
 export async function deleteSeat(name: string): Promise<void> {
   let timeout: ReturnType<typeof setTimeout> | undefined;
   await new Promise<void>((resolve, reject) => {
-    // IndexedDB calls `blocked` if another connection is still open. Do not fail at once: the other tab may already
-    // have closed its connection, which then stays open only until its last transaction is done.
+    // IndexedDB calls `blocked` if another tab's connection is still open. Wait before failing, because that tab may
+    // already have called `close`. Its connection then ends as soon as its last database transaction is done.
     const blocked = (): void => {
       const refuse = (): void => reject(new StorageError("blocked", `another tab keeps ${name} open`));
       timeout = setTimeout(refuse, TIMEOUT_MS);

@@ -1,7 +1,7 @@
 /**
- * P22: stores the validator set changes ("steps") in blocks that a node skipped when it jumped ahead to a recent final
- * block, its anchor. The node has only the header and the certificate of each such block, which is all that another
- * joining node or a light client needs (P30).
+ * P22: stores the validator set changes ("steps") that a node skipped when it jumped ahead to a recent final block, its
+ * anchor. For each step, the node has only the header and the certificate of the block that made the change. Another
+ * joining node or a light client needs nothing more (P30).
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { SeatStep } from "@/lib/protocol/chain/proof";

@@ -42,18 +42,20 @@ export function takeAhead(context: StepContext): void {
 }
 
 /**
- * True if an early commitment is still valid now that the previous block is final. A matching seed does not prove that
- * the expected block became final, because two blocks of one round have the same seed. A different block may have
- * become final and changed the validator set. This validator may then have another seat number, or no longer be the
- * committer (P28), so both are checked too.
+ * True if an early commitment is still valid now that the previous block is final. The seed must match, and this
+ * validator must still have the same seat and be the committer.
+ *
+ * The seed alone is not enough, because two blocks of one round have the same seed. So an unexpected block may have
+ * become final with the expected seed, and may have changed the validator set (P28).
  */
 const holds = ({ state, table }: StepContext, seed: Seed, { height, seat }: CheckedCommitment): boolean =>
   seed === state.tip.seed && seat === state.seat && seat === committerOf(table, height, 0);
 
 /**
- * Returns true if a commitment that the runtime has proved may be sent. Call for each such commitment. The result is
- * false only for an early commitment that was made for one block, when a different block has become final (see
- * `holds`). If an early commitment's height has not begun yet, also saves the commitment in `state.ahead`.
+ * Handles each commitment that the runtime has proved, and returns true if the commitment may be sent. An early
+ * commitment needs more care:
+ * - If its height has not begun yet, it is saved in `state.ahead`, and may be sent.
+ * - If its height has begun, it may be sent only if it is still valid after the block that became final (`holds`).
  */
 export function settleEarlyCommitment(context: StepContext, commitment: CheckedCommitment): boolean {
   const { ahead, current } = context.state;

@@ -115,8 +115,8 @@ export function forward(context: Context): void {
  * Returns the peers in `to` that this node relies on to forward its transactions to the validators. The other peers get
  * the transactions with the flag `toAll`, which tells them not to forward.
  * - An observer that is connected to less than a quorum picks all peers in `to`.
- * - An observer that is connected to a quorum picks one validator, which forwards to the validators that the observer
- * cannot reach. The observer picks no peer if all of those validators have stopped voting (are "silent", P44).
+ * - An observer that is connected to a quorum picks one validator, to forward to the unconnected validators. If every
+ *   validator is either connected or has stopped voting (is "silent", P44), the observer picks no peer.
  * - A validator never sets `toAll`, so for a validator the result is all of `to`.
  */
 export function forwardersAmong({ core, peers, table }: NodeState, to: readonly PeerId[]): readonly PeerId[] {
@@ -127,10 +127,11 @@ export function forwardersAmong({ core, peers, table }: NodeState, to: readonly 
 }
 
 /**
- * Picks the validators that forward an observer's large transactions when the observer's uplink may be overloaded, that
- * is, when its oldest transaction has been pending for a whole round timeout. The observer then announces large
- * transactions to only f + 1 of the distant (high-latency) validators, of which at least one is honest. These
- * validators forward the transactions over their own uplinks.
+ * Picks the validators that forward an observer's large transactions, if the observer's uplink seems overloaded. It
+ * seems overloaded once the observer's oldest transaction has been pending for a whole round timeout.
+ *
+ * Among the distant (high-latency) validators, the observer then announces large transactions to only f + 1, so that at
+ * least one recipient is honest. The recipients forward the transactions over their own uplinks.
  * @returns those f + 1 validators, or null if the node announces to all validators
  */
 export function spreadersAmong({ node, now }: Context, to: readonly PeerId[]): readonly PeerId[] | null {
@@ -151,8 +152,9 @@ const waitsForNextRound = ({ table, latenessMs, mempool }: NodeState): boolean =
   mempool.hasForwarded && isLarge(table.n) && gatherMs(table, latenessMs) > 0;
 
 /**
- * Runs when a round begins, and ends the two delays that can last until a new round: the delay before the node stores
- * submissions, and the delay before it forwards its outbox. A timer would end them too late for the round's proposal.
+ * Runs when a round begins. Lets the node store its waiting submissions and forward its outbox, because under load the
+ * node postpones both until the next round. If the node waited for a timer instead, the transactions would be too late
+ * for this round's proposal.
  */
 export function onRoundBegan(context: Context): void {
   const { node } = context;
@@ -196,15 +198,15 @@ export function onRemind(context: Context): void {
   const to = towardsSeats(context);
   // First resend the proof that this node may submit, because a peer that lacks the proof ignores the announcement.
   if (late.length > 0) for (const peer of to) proveSubmitter(context, peer);
-  // The announcement causes no needless requests. On each link, it arrives after the transactions that were sent
-  // earlier, so a peer requests only the transactions that it has lost.
+  // Announce the transactions that are still pending. A peer will request only those that it has lost, because on each
+  // link the announcement arrives after the transactions that were sent earlier.
   announce(context, to, late);
 }
 
 function announce(context: Context, to: readonly PeerId[], ids: readonly TxId[]): void {
   const { node } = context;
-  // If this node may not submit, send its validator set changes in full and announce nothing. Peers ignore the
-  // announcements of such a node, and take only validator set changes from it.
+  // If this node is not allowed to submit transactions, announce nothing, because peers would ignore the announcement.
+  // Peers accept only validator set changes from such a node, so send those transactions in full.
   if (!maySubmit(node)) return sendBodies(context, to, pooledAmong(node.pool, ids, isChange));
   for (let at = 0; at < ids.length; at += IDS_PER_MESSAGE_MAX)
     sendTo(context, to, { type: "announce", ids: ids.slice(at, at + IDS_PER_MESSAGE_MAX) });
@@ -224,7 +226,8 @@ export function pooledAmong(pool: Pool, ids: readonly TxId[], isWanted: (tx: Tra
 
 /**
  * Sends each transaction with the ID of its predecessor (the transaction that must be ordered before it). On a table
- * with a deduplication window, the message also names this node's log size (window.ts).
+ * with a deduplication window, the message also names this node's log size. The receiver thus knows that the
+ * transactions can have become final only after that log position (window.ts).
  * @param toAll tells the validators that they need not forward the transactions
  */
 export function sendBodies(
@@ -279,9 +282,10 @@ function* batchesOf(bodies: Iterable<Body>): Generator<readonly Body[]> {
 }
 
 /**
- * P19: sends the greeting, an empty `hello`. The greeting tells the peer to forget two things: which transactions the
- * peer has sent to this node, and the order of the transactions that it has received from this node. The greeting is
- * the first message on every link, and a node greets again when it has lost its mempool (S16).
+ * P19: sends the greeting, an empty `hello`. The greeting is the first message on every link, and a node greets again
+ * when it has lost its mempool (S16). The peer that receives a greeting forgets two things:
+ * - which transactions it has sent to the greeting node
+ * - the order in which the greeting node has delivered transactions
  */
 export const greet = (context: Context, to: PeerId): void => sendTo(context, [to], { type: "hello", sealed: null });
 

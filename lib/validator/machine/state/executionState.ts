@@ -21,14 +21,14 @@ export interface Execution {
    */
   isReady: boolean | null;
   /**
-   * B2: after a validator set change, the bridge's old committee must sign a handover to the new one. This field is the
-   * first height of the newest validator set whose handover is complete or was not needed. Absent if the executor's
-   * last report named no height.
+   * B2: the first height of the newest validator set that needs no further bridge handover. In a handover, the bridge's
+   * old committee signs its transfer to the new committee after a set change. A set counts here if its handover is
+   * complete, or if it needed none. Absent if the executor's last report named no height.
    */
   settledFrom?: Height | undefined;
   /**
-   * The deadline for the executor's first report. After the deadline, the node stops waiting for that report, and
-   * downloads the blocks that it has skipped (backfill) in any case.
+   * When the node stops waiting for its executor. From then on, the download of skipped blocks (backfill) proceeds even
+   * if the executor is not ready. If the executor has not reported at all, the node may also request a seat.
    */
   readonly awaitedUntilMs: number;
   /** True if the node started with an empty store and no seat. Its executor then probably has no Ethereum state yet. */
@@ -36,15 +36,15 @@ export interface Execution {
   /** True once the node has caught up with the table in this run (execution/feature.ts). */
   hasCaughtUp: boolean;
   /**
-   * The start of the current period in which the node has seen no proof that it is behind. If the period lasts long
-   * enough, the node counts as caught up. Null while the node has such proof, and once it has caught up.
+   * The time since which the node has seen no sign that it is behind. After long enough without such a sign, the node
+   * counts as caught up. Null while the node knows that it is behind, and after it has caught up.
    */
   quietSinceMs: number | null;
 }
 
 /**
- * How long the node waits for its executor (`awaitedUntilMs`). This is long enough to download and start the executor
- * on a slow link.
+ * How long the node waits for its executor to become ready (see `awaitedUntilMs`). This is long enough to download and
+ * start the executor on a slow link.
  */
 const AWAITED_MS = 120_000;
 
@@ -71,16 +71,17 @@ export const isReadyForSeat = (execution: Execution | undefined, nowMs: number):
 const LONG_LOG_ENTRIES = 2_048;
 /**
  * If the log is longer than `LONG_LOG_ENTRIES`, a new node that is more than this many blocks behind skips block
- * bodies. It syncs by outlines, which are ranges of blocks in which only the last block has a body. With a smaller lag,
- * skipping saves nothing, because the executor starts from a snapshot that is slightly older than the chain's newest
- * block, and needs every block after that snapshot anyway.
+ * bodies. It syncs by outlines, which are ranges of blocks in which only the last block has a body.
+ *
+ * Skipping fewer blocks would save nothing. The executor starts from a snapshot that is a few blocks old, and needs the
+ * body of every block after that snapshot.
  */
 export const SKIPPING_BLOCKS = 16;
 
 /**
- * P22: lets a new node skip block bodies (sync by outlines) if this sync response shows that the log is long. The
- * node's executor will then load a snapshot, and so does not need the old blocks. The log size in the response is
- * unverified, but a false size only postpones the download of some block bodies.
+ * P22: if this sync response shows that the log is long, lets a new node skip block bodies (sync by outlines). With a
+ * long log, the node's executor loads a snapshot, and so does not need the old blocks. The log size in the response is
+ * unverified. That is safe, because a false size only postpones the download of some block bodies.
  */
 export function skipIfLong(execution: Execution | undefined, sync: Sync, response: Range | Outline): void {
   if (!execution?.isNew || execution.hasCaughtUp) return;

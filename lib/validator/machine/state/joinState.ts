@@ -33,14 +33,14 @@ export interface Joining extends Anchoring {
   /** The node next looks for blocks that are old enough to prune when its tip's timestamp reaches this value. */
   pruneAtMs: number;
   /**
-   * The height at which the node tries again to prune, after a feature has prevented the pruning of an old block. Null
-   * if no feature has done so.
+   * The height at which the node next tries to prune. It is set if an optional feature, such as sealed transactions,
+   * still needed old blocks at the last try. Null otherwise.
    */
   pruneAtHeight: Height | null;
   /**
-   * `prunedAtHeight` is the tip's height when pruning last ran on its regular schedule. A feature, such as the
-   * executor, may have needed some old blocks then, so that they were kept. `mayPruneMore` is true if the feature has
-   * since stopped needing some of those blocks, so that pruning should run again ahead of schedule.
+   * `prunedAtHeight` is the tip's height at the last scheduled pruning. That pruning may have kept some old blocks for
+   * an optional feature, such as the executor. `mayPruneMore` is true if the feature has since stopped needing some of
+   * those blocks. The node then prunes again without waiting for the schedule.
    */
   prunedAtHeight: Height;
   mayPruneMore: boolean;
@@ -78,8 +78,8 @@ export const KEEP_WINDOW: Retention = { entries: 0, ageMs: 0, maySkip: true };
 export interface Attempt {
   readonly peer: PeerId;
   /**
-   * The first height of the validator set that the node had when the attempt began. The validator set changes that the
-   * peer sends start at that set.
+   * The height at which the node's validator set took effect, recorded when the attempt began. The peer's proof of the
+   * anchor starts from that set, so the attempt ends if the node's set changes.
    */
   readonly setFrom: Height;
   /**
@@ -97,9 +97,9 @@ export interface Attempt {
 }
 
 /**
- * The progress of an attempt. The peer first sends the validator set changes, in pages, and then the anchor. In the
- * stage `verifying`, `opened` holds the anchor if the anchor is being verified, and is null if a page of changes is
- * being verified.
+ * The progress of an attempt to get an anchor. The peer first sends the validator set changes, in pages, and then the
+ * anchor. In the stage `verifying`, the node verifies either a page of changes (`opened` is null) or the anchor
+ * (`opened` holds it).
  */
 type Stage =
   | { readonly type: "asked" }

@@ -76,9 +76,10 @@ export interface Journal {
 }
 
 /**
- * Continues the journal after the record `newest`. The database must already have that record and all earlier ones.
- * @param secret the initial value of the checksums. Records contain bytes that peers and clients chose. The secret
- *   prevents an attacker from crafting such bytes so that they pass for a record.
+ * Returns a journal whose first new record follows the record `newest`. The database must already have the changes of
+ * `newest` and of all earlier records.
+ * @param secret the initial value of the checksums. Peers and clients choose some of the bytes inside a record. Without
+ *   the secret, an attacker could craft those bytes so that recovery takes them for a record of their own.
  */
 export function continueJournal(
   files: JournalFiles,
@@ -86,8 +87,8 @@ export function continueJournal(
   newest: Pick<JournalRecord, "number" | "file">,
 ): Journal {
   let last = newest.number;
-  // Start writing in the other file, so that the record `newest` is not overwritten yet. Recovery detects lost records
-  // by gaps in the record numbers, so it needs at least one record to count from.
+  // Start writing in the file that does not hold the record `newest`, so that this record is not overwritten yet.
+  // Recovery detects lost records by gaps in the record numbers, so at least one record must survive to count from.
   let current = 1 - newest.file;
   let at = 0;
   return {
@@ -135,9 +136,9 @@ function readFile(file: Readable, index: number, secret: number, after: number):
 
 function readRecord(bytes: Bytes, secret: number) {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  // Check the header's own checksum before trusting its length. After a damaged record, the reader also tries offsets
-  // inside records, whose bytes a client may have chosen. Each fake header with a huge length would otherwise cost a
-  // long checksum computation.
+  // Verify the header's checksum before using the length in the header. After a damaged record, the search for the next
+  // record also tries offsets inside records, where a client may have planted fake headers. Without this check, each
+  // fake header could name a huge length, and force a checksum computation over that many bytes.
   if (view.getUint32(HEADER_SUM_AT) !== crc32(bytes.subarray(0, HEADER_SUM_AT), secret)) return undefined;
   const end = HEADER_BYTES + view.getUint32(0);
   if (end + SUM_BYTES > bytes.length || view.getUint32(end) !== crc32(bytes.subarray(0, end), secret)) return undefined;

@@ -53,9 +53,9 @@ interface State {
   /** The database's record of the journal's state (mark.ts), as currently stored. */
   mark: JournalMark;
   /**
-   * True if new changes may be appended to the journal, which puts the journal ahead of the database. It becomes true
-   * only after `mark.ahead` is stored in the database. It becomes false earlier than `mark.ahead` does: as soon as the
-   * write that clears `mark.ahead` is queued.
+   * True if new changes may be appended to the journal, which puts the journal ahead of the database. This field is
+   * true only while the stored flag `mark.ahead` is set. It turns true after the write that sets the flag has finished,
+   * and turns false as soon as the write that clears the flag is queued.
    */
   isAhead: boolean;
   /** A cache of the database's records that votes depend on. It excludes the changes that are only in the journal. */
@@ -114,9 +114,9 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
 
   function wait(left = BUSY_WAITS): void {
     const busyFrom = journal.last() + BUSY_RECORDS;
-    // A busy journal postpones its move for up to `BUSY_WAITS` periods, and the last period has a random length. All
-    // validators start this timer at the same block, so with a fixed length they would all write to their databases at
-    // once. No quorum could vote until those writes had finished.
+    // While the journal is busy, the move to the database is postponed for up to `BUSY_WAITS` periods. The last period
+    // has a random length, because all validators start this timer at the same block. With a fixed length they would
+    // all write to their databases at once, and no quorum could vote until those writes had finished.
     const delayMs = left > 1 ? MOVE_AFTER_MS : MOVE_AFTER_MS * Math.random();
     timer = setTimeout(() => (left > 1 && journal.last() >= busyFrom ? wait(left - 1) : tidy()), delayMs);
   }
@@ -162,8 +162,8 @@ function layers({ known, moving, fresh }: State): (database: Reader) => Reader {
 }
 
 /**
- * A reader that uses a separate transaction for each read. This is safe because the database has no other writer, and
- * writes to the same database table are serialized.
+ * Returns a reader that uses a separate database transaction for each read. The reads are still consistent with each
+ * other, because the database has no other writer, and writes to the same database table are serialized.
  */
 const readerOf = (database: Engine): Reader => ({
   get: (table, key) => database.read([table], (reader) => reader.get(table, key)),
@@ -189,8 +189,8 @@ const goAhead = (state: State): Promise<void> =>
  */
 async function settleOrRest(state: State): Promise<void> {
   if (!state.fresh.isEmpty() || state.moving !== null || !state.isAhead) return settle(state);
-  // Clear `isAhead` before the database write that clears `mark.ahead`. A write that arrives in the meantime then calls
-  // `goAhead`, which sets `mark.ahead` again before the new changes are appended to the journal.
+  // Clear `isAhead` first, and the stored `mark.ahead` afterwards. If new changes arrive in between, their write finds
+  // `isAhead` false and calls `goAhead`. That call sets `mark.ahead` again before the changes enter the journal.
   state.isAhead = false;
   await state.inTurn(() => give(state, [], { ahead: false }));
 }
@@ -342,9 +342,9 @@ function missingFrom(
   records: readonly JournalRecord[],
 ): { readonly changes: readonly Change[]; readonly forgot: boolean } {
   const changes = records.filter(({ number }) => number > mark.applied).flatMap((record) => record.changes);
-  // If the database no longer matches `mark`, the validator has since been started without its journal. It then knew
-  // that votes might be missing, and so votes only above every height in the journal (P17). The journal's votes are
-  // therefore not needed, and only the submitted transactions are replayed.
+  // If the database no longer matches `mark`, replay only the submitted transactions. A mismatch means that the
+  // validator has run without its journal since these records were written. In that run it knew that votes might be
+  // missing, so it could vote only above every height in the journal (P17). The journal's votes are thus obsolete.
   if (!isUntouched(told, mark)) return { changes: changes.filter(isSubmission), forgot: told.forgot };
   // A gap in the record numbers means that a record was lost. A number that occurs twice is harmless: version 1.0.0 of
   // this software could leave an empty record behind and then reuse its number.
