@@ -7,9 +7,9 @@ import type { Params } from "./params";
 
 /**
  * The highest harmless `maxDriftMs` on a table with an Ethereum chain. A proposer can set its block's timestamp up to
- * `maxDriftMs` into the future. The table's timestamps then barely advance until real time has caught up. The Ethereum
- * chain's own clock keeps running meanwhile, but it may lead the table's timestamps by at most 60 seconds (E12). A
- * larger drift could therefore stop that clock.
+ * `maxDriftMs` into the future. The table's timestamps then barely advance until real time has caught up. Meanwhile the
+ * Ethereum chain's own clock keeps running, but stops once it is 60 seconds ahead of those timestamps (E12). With a
+ * drift of more than 60 seconds, that clock could therefore stand still.
  */
 export const EVM_DRIFT_MS_MAX = 60_000;
 /**

@@ -67,7 +67,10 @@ export interface Receipt extends Pick<InclusionBundle, "sealed" | "tx" | "txId" 
   readonly position: number;
   /** The changes that lead from the genesis validator set to the set that signed `certificate`, oldest first. */
   readonly steps: readonly SeatStep[];
-  /** The headers from the certified block down to the transaction's block. Each is the parent of the one before it. */
+  /**
+   * The headers from the certified block down to the transaction's block, newest first. Each header is followed by its
+   * parent.
+   */
   readonly headers: readonly Header[];
   readonly certificate: FinalityCertificate;
 }

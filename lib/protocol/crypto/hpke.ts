@@ -98,8 +98,9 @@ const labeledExpand = (hmac: Hmac, prk: Bytes, label: Bytes, info: readonly Byte
   expand(prk, [Uint8Array.of(length >> 8, length), label, ...info], length, hmac);
 
 /**
- * A label begins with the version and the algorithm IDs of RFC 9180 §7: 0x0020 for the X25519 key encapsulation (KEM),
- * and in suite labels also 0x0001 for HKDF-SHA256 and 0x0003 for ChaCha20-Poly1305.
+ * These two functions prefix a label with the HPKE version and with algorithm IDs from RFC 9180 §7. `kemLabel` uses
+ * only 0x0020, the X25519 key encapsulation (KEM). `suiteLabel` also uses 0x0001 for HKDF-SHA256 and 0x0003 for
+ * ChaCha20-Poly1305.
  */
 const kemLabel = (name: string): Bytes => ascii(`HPKE-v1KEM\x00\x20${name}`);
 const suiteLabel = (name: string): Bytes => ascii(`HPKE-v1HPKE\x00\x20\x00\x01\x00\x03${name}`);

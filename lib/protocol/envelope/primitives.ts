@@ -28,7 +28,7 @@ let loaded: Promise<Primitives> | undefined;
 
 /**
  * Loads the WebAssembly primitives, once. Never rejects: if the WebAssembly module cannot be downloaded or compiled,
- * the result is noble's primitives.
+ * resolves to the JavaScript primitives from the noble library.
  */
 export function loadPrimitives(): Promise<Primitives> {
   loaded ??= import("@/lib/protocol/crypto/wasm/wasmCurve")

@@ -21,8 +21,8 @@ export interface Fetcher<Id extends string> {
    */
   readonly answeredMs: Map<PeerId, number>;
   /**
-   * For each peer, how long its recent deliveries took. Each delivery is timed from its request or from the peer's
-   * previous delivery, whichever was later.
+   * For each peer, an estimate of how long one delivery takes, based on its recent deliveries. A delivery is timed from
+   * the request or from the peer's previous delivery, whichever was later.
    */
   readonly gapMs: Map<PeerId, number>;
   /**
@@ -69,10 +69,10 @@ interface Want {
 /** The minimum request timeout, after which the next holder is asked. It allows a few round trips on a bad link. */
 export const FETCH_RETRY_MS = 400;
 /**
- * The cap on the retry interval, in milliseconds per missing ID. The interval quadruples with each attempt, up to this
- * value times the number of IDs that are missing for the same reason (needed by a block, or announced by the same
- * peer). For example, 1,000 IDs give a cap of 3 seconds. A few missing IDs are thus requested again quickly, while the
- * retries for thousands of slow or nonexistent IDs do not add up to megabytes.
+ * Caps the retry interval, which otherwise quadruples with each attempt. The cap is this many milliseconds for each
+ * missing ID in the same group, so 1,000 IDs give a cap of 3 seconds. The IDs that blocks need form one group, and so
+ * do the IDs that one peer has announced. A few missing IDs are thus requested again quickly, while the retries for
+ * thousands of slow or nonexistent IDs do not add up to megabytes.
  */
 const RETRY_PER_WANT_MS = 3;
 /** The maximum retry interval for an ID. */
@@ -84,24 +84,24 @@ const RETRY_MAX_MS = 30_000;
  */
 export const DELIVERING_MAX_MS = 5_000;
 /**
- * How long the fetcher waits for an ID that a block needs, if the peer that it asked is still delivering other
- * transactions. It replaces {@link DELIVERING_MAX_MS} for such IDs. While a peer that may have the ID has not been
- * asked yet, the fetcher waits only `FETCH_RETRY_MS`, and then asks that peer.
+ * Replaces {@link DELIVERING_MAX_MS} for an ID that a block needs: how long the fetcher waits for a holder that is
+ * still delivering other transactions. This wait applies only once every holder has been asked. Until then, the fetcher
+ * moves on to the next holder after `FETCH_RETRY_MS`.
  */
 export const BLOCK_DELIVERING_MAX_MS = 2_000;
 /**
- * Determines how long a peer may deliver nothing before the fetcher stops assuming that its response is on the way.
- * That time is `gaps` times the recent interval between the peer's deliveries, but at least `FETCH_RETRY_MS` and at
- * most `maxMs`. `maxMs` is the time that two messages of maximum size take at 500 kbit/s.
+ * How long a peer may be silent before the fetcher stops assuming that the peer's response is on the way. The limit is
+ * `gaps` times the recent interval between the peer's deliveries. It is at least `FETCH_RETRY_MS`, and at most `maxMs`,
+ * which is the time that two messages of maximum size take at 500 kbit/s.
  */
 const QUIET = { gaps: 4, maxMs: 2_000 } as const;
 /** An observer's stream of transactions counts as ended once the observer has delivered nothing for this long. */
 const STREAM_GAP_MS = 200;
 /**
- * How long the fetcher distrusts streams, which are transactions that an observer sends unasked. Normally the fetcher
- * may wait for a stream to bring a block's transactions (see {@link need}). After such a wait has failed, the fetcher
- * requests missing transactions at once for this long. The distrust covers all peers, because any peer can fake a
- * stream and then return under a new identity.
+ * How long the fetcher distrusts streams after one has failed to bring a block's transactions in time. A stream is a
+ * series of transactions that an observer sends unasked. During this time, the fetcher requests missing transactions at
+ * once, instead of waiting for a stream (see {@link need}). It distrusts the streams of all peers, because a peer can
+ * fake a stream and then return under a new identity.
  */
 const STREAM_DOUBT_MS = 30_000;
 /** Ids that no block needs are dropped after this many requests. */
@@ -186,10 +186,10 @@ export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: r
 }
 
 /**
- * Records a message of a stream: transactions that an observer sends to all validators without being asked. The fetcher
- * may be waiting for this stream to bring a block's missing transactions (see {@link need}). If the message contains no
- * wanted transaction, the stream has already moved past those transactions. The fetcher then stops waiting, and
- * requests the transactions that are still missing.
+ * Records that `peer` has sent a message of its stream (the transactions that an observer sends to all validators
+ * unasked). The fetcher may be waiting for this stream to bring a block's missing transactions (see {@link need}). If
+ * so, and the message contains no wanted transaction, the stream has already moved past the missing ones. The fetcher
+ * then stops waiting, and the requests for those transactions become due.
  * @returns true if requests have become due
  */
 export function noteStream<Id extends string>(

@@ -94,8 +94,8 @@ export function bundleToText(bundle: InclusionBundle): string {
 const QUOTES = 10;
 
 /**
- * Parses the output of {@link bundleToText}, with any whitespace. Additional or repeated fields are refused, because a
- * person who reads the file might mistake them for part of the proof.
+ * Parses a proof file, the JSON that {@link bundleToText} writes. The whitespace may differ. Additional or repeated
+ * fields are refused, because a person who reads the file might mistake them for part of the proof.
  */
 export function bundleFromText(text: string): Result<InclusionBundle, string> {
   if (text.length > 2 * BUNDLE_BYTES_MAX)

@@ -43,8 +43,8 @@ export const laneOf = (peer: Bringer | undefined): Exclude<LaneId, "own"> =>
   peer === undefined ? "guest 0" : peer.seat === null ? peer.guestLane : `seat ${peer.key}`;
 
 /**
- * Chooses the lane for a new observer: the first lane that no other observer uses. The lane may still hold
- * transactions, because an accepted transaction outlives the link that delivered it.
+ * Chooses the lane for a new observer: the first lane that no other observer uses. The chosen lane may still hold a
+ * former observer's transactions, because they stay in the pool after that observer's link has closed.
  */
 export function freeGuestLane(others: Iterable<Bringer>): GuestLane {
   const taken = new Set(Array.from(others, laneOf));
@@ -58,9 +58,9 @@ export const isOfAnswers = (lane: LaneId): lane is AnswerLane => lane.startsWith
 /** Which peer delivered a transaction to a lane, and which earlier transactions it must follow. */
 export interface Source {
   /**
-   * The peer that delivered the transaction. If a later transaction names this one as its predecessor (the transaction
-   * that must come first), it may enter the lane only from the same peer. Null if no peer's delivery counts: for
-   * example, for a local submission, or after the peer has lost its mempool.
+   * The peer that delivered the transaction. A later transaction may name this one as its predecessor (the transaction
+   * that must come first). The later transaction can then enter the lane only if the same peer delivered both. Null if
+   * no peer's delivery counts: for example, for a local submission, or after the peer has lost its mempool.
    */
   from: PeerId | null;
   /**
@@ -94,8 +94,8 @@ export interface Pooled extends Source {
   /** When this node first tried to forward the transaction to its peers, on the monotonic clock. */
   forwardedAtMs?: number | undefined;
   /**
-   * True if another lane already had the transaction. Until the transaction leaves the pool, its bytes count only
-   * towards the byte limit of that other lane.
+   * True if another lane already had the transaction. Such a copy does not count towards this lane's byte limit. Its
+   * bytes count only in that other lane, until the transaction leaves the pool.
    */
   readonly isCopy: boolean;
 }
@@ -122,8 +122,8 @@ interface Lane {
   bytes: number;
   /**
    * The number of copies in this lane: transactions that were already in another lane when they entered (`isCopy`).
-   * Copies have a separate limit, so that a sender that forwards a large backlog still has room for the transactions of
-   * its own clients.
+   * Copies count towards a separate limit. Otherwise a peer that forwards a large backlog could fill its lane with
+   * copies, and leave no room for the transactions of its own clients.
    */
   copies: number;
   /**
@@ -146,9 +146,10 @@ interface Lane {
 }
 
 /**
- * The number of recently finalized transactions that a lane remembers (`passed`). A peer may still name one of them as
- * the predecessor of a new transaction. If the lane has forgotten that predecessor, this node requests the new
- * transaction again, so that the peer names the transaction's current predecessor.
+ * The number of recently finalized transactions that a lane remembers (`passed`). A peer that has not seen the block
+ * yet may name such a transaction as the predecessor of a new one. If the lane has forgotten that predecessor, the new
+ * transaction cannot enter the lane. This node then requests the new transaction again, because the peer's response
+ * names an up-to-date predecessor.
  */
 const PASSED_MAX = 128;
 
@@ -309,11 +310,12 @@ export function entryOf(pool: Pool, id: TxId): Pooled | undefined {
 }
 
 /**
- * Returns the predecessor to send with a transaction, or null if the transaction has no pending predecessor. The
- * receiver follows predecessors backwards, and must thereby reach every earlier transaction of the same lane.
+ * Returns the predecessor (the transaction that must come first) to name when this node sends `id`. A receiver follows
+ * predecessors backwards from `id`, and must thereby reach every earlier transaction of the same lane. Returns null if
+ * no earlier transaction is pending.
  *
- * Returns undefined if the transaction is not in the pool, or if no predecessor currently meets that requirement. For
- * example, lane 1 holds A, B, C, and lane 2 holds only B. If this node sends B in the order of lane 2, B names no
+ * Returns undefined if `id` is not in the pool, or if no predecessor currently leads to all the earlier transactions.
+ * For example, lane 1 holds A, B, C, and lane 2 holds only B. If this node sends B in the order of lane 2, B names no
  * predecessor. C then cannot name B, because a receiver that followed C back to B would miss A.
  */
 export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined {
@@ -328,16 +330,15 @@ export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined
 }
 
 /**
- * Whether this node may name `end` as the predecessor of the lane's next transaction, that is, as the transaction that
- * must come first. It may if a receiver that follows predecessors backwards from `end` reaches every earlier relayed
- * transaction of this lane.
+ * True if this node may name `end` as the predecessor of the next transaction in lane `laneId`. A receiver that follows
+ * predecessors backwards from `end` must reach every earlier transaction that this node relays from that lane.
  *
- * If `end` is in two lanes, this node may take the predecessor of `end` from the other lane (see `sendingLane`). The
- * other lane must then contain this lane's relayed transactions up to `end`, in the same order.
+ * That can fail only if `end` is also in another lane, and takes its own predecessor from there (see `sendingLane`).
+ * The other lane must then contain the relayed transactions of `laneId` up to `end`, in the same order.
  *
- * The two lanes are compared from the front, because comparing the last few transactions is not enough. If a
- * transaction that is in both lanes becomes final early, the chain of predecessors breaks at that transaction, and no
- * longer reaches the transactions before it.
+ * The comparison covers the two lanes from the front, and not just the last few transactions before `end`. One of those
+ * few may become final early. The chain of predecessors then breaks at that transaction, and no longer reaches the
+ * transactions before it.
  */
 function isCovered(pool: Pool, laneId: LaneId, end: TxId): boolean {
   const otherId = sendingLane(pool, end);
@@ -357,12 +358,12 @@ function isCovered(pool: Pool, laneId: LaneId, end: TxId): boolean {
 }
 
 /**
- * Chooses the predecessor (the transaction that must come first) for the transaction after `end`, when `isCovered` has
- * rejected `end` itself. Among this lane's transactions up to `end`, it returns the one that is last in the lane whose
- * order this node sends them in (see `sendingLane`). Returns undefined if that is not the same lane for all of them.
+ * Chooses another predecessor for the transaction after `end`, when `isCovered` has rejected `end` itself. The
+ * candidates are the transactions of `lane` up to `end`. If they all have the same `sendingLane`, returns the candidate
+ * that comes last in that sending lane. Otherwise returns undefined.
  *
- * For example, this lane holds A, B, C, but this node sends A and B in the order of another lane, which holds B, A. C
- * must then name A as its predecessor: A names B, so a receiver that follows predecessors from C reaches both.
+ * For example, `lane` holds A, B, C, but this node sends A and B in the order of another lane, which holds B, A. C must
+ * then name A as its predecessor: A names B, so a receiver that follows predecessors from C reaches both.
  */
 function lastCopy(pool: Pool, lane: LaneId, end: TxId): TxId | undefined {
   const other = sendingLane(pool, end);
@@ -376,9 +377,10 @@ function lastCopy(pool: Pool, lane: LaneId, end: TxId): TxId | undefined {
 }
 
 /**
- * The lane from which this node takes a transaction's predecessor when it sends the transaction. A transaction can be
- * in several lanes, and normally `pool.laneOf` decides. The exception is a transaction that this node has already
- * relayed for a peer, and that a local client then submits too. That transaction keeps the order of the peer's lane.
+ * Returns the lane whose order determines a transaction's predecessor when this node sends the transaction. That is
+ * normally the primary lane (`pool.laneOf`). The exception is a transaction that a peer delivered first, and that a
+ * local client then submitted too. The peer's lane still decides if this node has already told a peer that order
+ * (`isSent`), or is still storing the submission.
  */
 function sendingLane(pool: Pool, id: TxId): LaneId {
   const lane = present(pool.laneOf.get(id), "a pending transaction");
@@ -387,9 +389,9 @@ function sendingLane(pool: Pool, id: TxId): LaneId {
 }
 
 /**
- * Returns the nearest earlier transaction in the lane that is of the same kind as `id`: a local submission, or a
- * transaction relayed for a peer. The two kinds were submitted to different nodes, so a transaction never has to follow
- * one of the other kind.
+ * Returns the nearest transaction before `id` in the lane that is of the same kind as `id`. There are two kinds: local
+ * submissions, and transactions that this node relays for a peer. A transaction never has to follow one of the other
+ * kind, because the two were submitted to different nodes.
  */
 function previousIn(pool: Pool, laneId: LaneId, id: TxId): TxId | null {
   const lane = laneIn(pool, laneId);
@@ -452,8 +454,9 @@ function drop(pool: Pool, id: TxId): void {
 function leave(pool: Pool, laneId: LaneId, id: TxId): number {
   const lane = laneIn(pool, laneId);
   const { bytes, from, chain, previous, next, isCopy } = queued(lane, id);
-  // Link the transaction's two neighbours to each other. A transaction can leave from the middle of a lane: if it was
-  // submitted to two nodes, a proposer may have taken it from the front of the other node's lane.
+  // Link the previous and the next transaction to each other, because a transaction can leave from the middle of a
+  // lane. For example, a transaction that was submitted to two nodes is in two lanes. A proposer may take it from the
+  // front of one lane while it is still in the middle of the other.
   if (previous !== null) queued(lane, previous).next = next;
   if (next !== null) queued(lane, next).previous = previous;
   if (lane.last === id) lane.last = previous;

@@ -164,9 +164,10 @@ function bytesOf(entries: number): number {
 
 /**
  * Reads the hash of a tree node whose row is in `STORED_ROWS`. A tile stores nodes in the order in which their subtrees
- * become complete. If one entry completes several nodes, the lower rows come first. So the node's offset follows from
- * two numbers: `entries`, the length of the tile's lowest row when this node becomes complete, and `nodes`, the number
- * of stored nodes up to and including this node.
+ * become complete. If one entry completes several nodes, the lower rows come first.
+ *
+ * `entries` is the length of the tile's lowest row at the moment when the requested node becomes complete. `nodes` is
+ * the number of stored nodes up to and including the requested node, and so gives that node's offset.
  */
 function readStored(tile: Uint8Array, row: number, column: number): Bytes | undefined {
   const entries = (column + 1) << row;

@@ -18,10 +18,11 @@ const NEWEST_MAX = 24;
 const NEWEST_PAUSE_MS = 2_000;
 
 /**
- * Returns the request for the newest blocks, if one is due. Call this before `requestsDue`, which would leave no peer
- * free to ask.
- * The node asks one peer for the blocks that end at that peer's own claimed height, not at the highest claim of all. A
- * peer that lies about its height therefore cannot spoil the requests to other peers.
+ * Returns the request for the newest blocks, if one is due. Call this before `requestsDue`, which may give every idle
+ * peer a request, and so leave no peer to ask.
+ *
+ * The request goes to one peer, and ends at the height that this peer claims to have. Other peers' claims do not affect
+ * that height, so a peer that lies about its height cannot spoil a request to another peer.
  */
 export function newestDue(sync: Sync, tipHeight: Height, nowMs: number): readonly Due[] {
   if (sync.heads.size === 0) return []; // Fast path for the usual case.

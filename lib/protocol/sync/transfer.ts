@@ -1,7 +1,7 @@
 /**
  * P22: estimates how long a peer needs to send blocks. A node sees only whole messages, so while a large response
- * crosses a slow link, the peer seems to be silent. The estimate prevents the node from requesting blocks again that
- * are still in transit.
+ * crosses a slow link, the peer seems to be silent. Without the estimate, the node would repeat its request while the
+ * blocks are still in transit.
  */
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { RANGE_BYTES } from "@/lib/protocol/wire/limits";
@@ -19,8 +19,8 @@ export interface Transfer {
 const MEASURED_BYTES_MIN = 24 * 1024;
 const ID_BYTES = 32;
 /**
- * An estimated response time is at most this many times the measured one. Scaling up by the number of blocks
- * overestimates, because part of the measured time is latency, which does not grow with the size of a response.
+ * The maximum factor by which `expectedMs` scales up a measured response time for a larger number of blocks. Such
+ * scaling overestimates, because part of the measured time is latency, which does not grow with a response's size.
  */
 const FACTOR_MAX = 8;
 

@@ -74,9 +74,9 @@ export interface Wire {
 }
 
 /**
- * The codec for a chain. If the validator set can change, messages are encoded as for the largest possible set, so that
- * a node can decode a message before it knows which set the message refers to. Before the genesis is signed, only
- * `hello` can be used.
+ * Returns the codec for a table's messages. The encoding depends on the number of seats. If the validator set can
+ * change, the codec always assumes `SEATS_MAX` seats, so that a node can decode a message before it knows which set the
+ * message refers to. Before the genesis is signed, only `hello` can be used.
  */
 export const wireOf = (table: ChainConfig): Wire => createWire(isChanging(table) ? SEATS_MAX : table.n);
 
@@ -139,8 +139,8 @@ type Member<M extends { type: string }, K extends M["type"]> = Extract<M, { type
 // (1 byte) by the number of bytes that remain.
 
 /**
- * The predecessors that are encoded as a single tag byte, indexed by that byte. Any other predecessor is encoded as the
- * tag `NAMED.length`, followed by its transaction ID.
+ * The marker values of `Predecessor`, which names the transaction that must come first. A marker is encoded as one tag
+ * byte, its index in this list. A transaction ID is encoded as the tag `NAMED.length`, followed by the ID.
  */
 const NAMED: readonly Predecessor[] = ["none", "previous", "unknown"];
 
@@ -163,8 +163,8 @@ const txsPart = listUpTo(TXS_PER_MESSAGE_MAX, transactionPart);
 const afterPart = listUpTo(TXS_PER_MESSAGE_MAX, predecessorPart);
 
 /**
- * The encoding of a `transactions` message. Everything after the transactions is optional, because a sender that runs
- * the previous release omits those fields until the receiver has sent it a greeting (an empty `hello`).
+ * The encoding of a `transactions` message. The fields after the transactions are optional, for compatibility with the
+ * previous release. A sender of that release omits them until it has received an empty `hello` from the receiver.
  */
 const transactionsPart: Part<TransactionsMessage> = refine<TransactionsMessage>(
   {
@@ -274,8 +274,8 @@ const blockMembers = ({ finality }: CertificateParts) => {
  * decode a new message type, so the message is disguised as a `hello`. The genesis in that `hello` has one unknown
  * parameter, whose name is the advice to upgrade.
  *
- * A node of the previous release can send these bytes to an up-to-date peer too, so the decoder must not treat them as
- * a malformed `hello`.
+ * This release's decoder must recognize these bytes too, and not reject them as a malformed `hello`, because a node of
+ * the previous release can send them to an up-to-date peer.
  */
 const UPGRADE_NOTICE = concatBytes(
   // Wire version 1, a `hello` with a genesis, genesis version 3.

@@ -43,8 +43,8 @@ const ATTEMPTS_MAX = 8;
 const BLOCKS_AT_ONCE = 64;
 
 /**
- * Opens the index. Loading is deferred until the first use, because the index grows with the log, unlike everything
- * else that is read at startup.
+ * Opens the index, but does not load it until its first use. The index grows with the log, unlike the data that the
+ * store reads at startup, so loading it here would make startup slower as the log grows.
  * @param secret randomizes which bucket an ID goes to. See {@link keyMaker}.
  */
 export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdIndex {
@@ -82,8 +82,8 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
   }
 
   /**
-   * Moves IDs from memory to disk once there are enough of them to fill a run. If a write fails, the IDs stay in
-   * memory, and the write is retried after the next block.
+   * Moves IDs from memory to disk once there are enough of them to fill a run (one hash table on disk). If a write
+   * fails, the IDs stay in memory, and the write is retried after the next block.
    */
   async function growSoon(): Promise<void> {
     if (growing || !hasFullRun(index)) return;
@@ -210,13 +210,13 @@ async function reload(index: Index): Promise<void> {
 
 /**
  * Moves the oldest IDs from memory (the tail) to disk. Each group of `runIds` log positions becomes one hash table,
- * called a run. Whenever the last four runs have the same size, they may be merged into one.
+ * called a run. After each new run, merges the last four runs into one if `dueForMerge` allows it.
  */
 async function grow(index: Index): Promise<void> {
   const { engine, shape, keyOf, tail } = index;
   while (hasFullRun(index)) {
-    // The new run covers the next `runIds` log positions, but may get fewer entries than that. Its first positions may
-    // be pruned already, and an ID that occurs twice is in the tail only once, at its newer position.
+    // The new run covers the next `runIds` log positions, but may hold fewer IDs than that, for two reasons. The first
+    // positions may be pruned already. And an ID that occurs twice is in the tail only once, at its newer position.
     const end = covered(index) + shape.runIds;
     const words: number[] = [];
     tail.forEach(({ first, index: at }, id) => void (at < end && addEntry(words, keyOf(id), first, at - first)));
@@ -232,11 +232,11 @@ async function grow(index: Index): Promise<void> {
 }
 
 /**
- * Returns the last four runs if they should be merged now. They must have the same level (size), and together they must
- * cover exactly the log positions of one run of the next level.
+ * Returns the last four runs (hash tables on disk) if they should be merged now. They must have the same level (size),
+ * and together they must cover exactly the log positions of one run of the next level.
  *
- * A store that prunes also limits the merged run to a quarter of the log that it still stores. Pruning can only drop a
- * whole run, so a large run would hold on to the entries of many pruned IDs.
+ * If the store has pruned, the merged run must also cover at most a quarter of the log that is still stored. Pruning
+ * can drop only whole runs, so a larger run would keep many pruned IDs on disk.
  */
 function dueForMerge({ runs, shape, from, end }: Index): readonly Run[] | undefined {
   const last = runs.slice(-FANOUT);

@@ -1,10 +1,10 @@
 /**
  * The changes that one database transaction makes to the stored pool (P19).
  *
- * Before chain version 3, a stored pool record may keep entries that are already final. A restarting node finds their
- * IDs in the log and ignores them. In version 3 that is not enough, because old IDs are pruned from the log: after a
- * later restart, the validator would propose such an entry again. So the write that makes an entry final must also
- * remove the entry from its pool record.
+ * In chain version 3, the write that makes a pool entry final must also remove the entry from its pool record. Earlier
+ * versions may leave final entries in the record, because a restarting node finds their IDs in the log and ignores
+ * them. Version 3 prunes old IDs from the log, so a restarting validator could miss that such an entry is final, and
+ * propose it again.
  */
 import type { Header } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -27,8 +27,8 @@ export interface Submitted {
    */
   readonly places: ReadonlyMap<TxId, TxPlace | null>;
   /**
-   * The genesis, which defines the deduplication window. It is read only if a submission was found in the log, or may
-   * become final in this database transaction. Otherwise it is null.
+   * The genesis, which defines the deduplication window. The store loads it only if a submission was found in the log,
+   * or may become final in this database transaction. Otherwise it is null.
    */
   readonly signedGenesis: SignedGenesis | null;
 }

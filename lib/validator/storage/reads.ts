@@ -99,7 +99,7 @@ export const readLastBlock = (engine: Engine, { from, until }: Span, logSizeMax:
     let found: BlockRecord | null = null;
     // This is a binary search, which works because the log size never decreases with the height.
     for (let [low, high] = [from, until - 1]; low <= high; ) {
-      // Try the highest block first, because it is usually the result. The search goes on only if that block's
+      // Try the highest block first, because it is usually the block sought. The search continues only if that block's
       // `logSize` exceeds `logSizeMax`.
       const middle = found === null && high === until - 1 ? high : Math.ceil((low + high) / 2);
       const key = await reader.lastKey("blocks", between(low, middle + 1));

@@ -73,12 +73,12 @@ const derived = (reader: Reader, table: TableName, key: string): Promise<Put | u
         : undefined;
 
 /**
- * Rebuilds the record `kept`, which says where the stored history begins. Pruning spares the blocks that change the
- * validator set, so the oldest stored block may lie before that point. The history is therefore taken to begin at the
- * first stored block that does not change the set, or at the tip if all do.
+ * Rebuilds the record `kept`, which says where the stored history begins. That is not always the oldest stored block,
+ * because pruning spares the blocks that change the validator set. The new record therefore names the first stored
+ * block that does not change the set, or the tip if every stored block changes it.
  *
- * If the history really began with a set change, the new record points a little too high. That is harmless, because a
- * block that changes the set is never pruned, and so stays in the store anyway.
+ * If the history really began with a set change, the new record names a slightly later block. That is harmless, because
+ * a block that changes the set is never pruned, and so stays in the store anyway.
  */
 async function keptAnew(reader: Reader): Promise<Put | undefined> {
   const changes = new Set((await readSetChanges(reader)).map(({ height }) => height));
@@ -90,8 +90,8 @@ async function keptAnew(reader: Reader): Promise<Put | undefined> {
 }
 
 /**
- * Returns the log position from which IDs are stored without a gap up to position `until`. A store can have IDs that
- * are older than its first block, because the deduplication window may reach back that far.
+ * Returns the log position at which the stored IDs begin, by walking back from position `until` to the first gap. The
+ * IDs can begin before the first stored block, because the deduplication window may reach back that far.
  */
 async function firstLogged(reader: Reader, until: number): Promise<number> {
   for (let at = until; ; ) {
@@ -117,9 +117,9 @@ async function idsAnew(reader: Reader, key: string): Promise<Put | undefined> {
   const networkId = networkIdOf(signedGenesis.genesis);
   const [next] = await reader.entries("ids", onwards(first + 1), 1);
   let from = await heightOfPosition(reader, first, tip.header.height);
-  // An ID record normally ends where the next one begins. The exception is the record of a block that survived pruning
-  // only because it changes the validator set. The blocks after it are gone, so that record ends with the block's last
-  // ID.
+  // An ID record normally ends where the next record begins. The exception is a block that survived pruning only
+  // because it changes the validator set. The blocks after such a block are gone, so its ID record ends with the
+  // block's last ID.
   const alone = from < (await readKept(reader)).height ? await lastBlockIn(reader, below(from + 1)) : undefined;
   const until = alone?.header.logSize ?? (next === undefined ? tip.header.logSize : numberOf(next.key));
   const filled: Filled[] = [];

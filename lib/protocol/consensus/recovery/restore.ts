@@ -61,8 +61,8 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
     voteFloor: Math.max(durable.voteFloor, height),
     tip: durable.tip,
     tipCertificate: durable.tipCertificate,
-    // The initial round is at least that of this validator's newest stored vote. Otherwise such a vote could be too far
-    // ahead to be counted (P23).
+    // Start no lower than the round of this validator's newest stored vote. Votes too far ahead of the current round
+    // are not counted (P23), and `recall` below must count every stored vote.
     current: {
       ...emptyHeight(height, 0),
       round: Math.max(eraStart(durable.tipCertificate?.round ?? 0), highestRound(own)),

@@ -21,9 +21,9 @@ import type { TxPlace } from "@/lib/validator/records/blocks";
 import { EXPIRED_MAX } from "@/lib/validator/records/expired";
 
 /**
- * Returns the lookup results, with null (not found) in place of each log entry that is older than the deduplication
- * window. The store may still have such old entries, but they must not decide whether this node accepts a peer's
- * transaction.
+ * Returns the results of a store lookup, with null (not found) in place of each log entry that is older than the
+ * deduplication window. The store may still have such old entries, but only an entry within the window makes a peer's
+ * transaction a duplicate.
  */
 export function withinWindow(
   { table, log }: NodeState,
@@ -41,10 +41,10 @@ export const isInStoredWindow = ({ table, log, finalized }: NodeState, index: nu
   index >= windowStart(table.params, storedLogSize(finalized.unstored, log.range.size));
 
 /**
- * True if a lookup can no longer tell whether a transaction is final. `pendingAt` is a log size at which the
+ * True if a store lookup can no longer tell whether a transaction is final. `pendingAt` is a log size at which the
  * transaction was still pending. If the deduplication window now starts after that position, the transaction may have
- * become final and left the window. The window's start is computed as if the running write of blocks had finished,
- * because the store may already have moved its window.
+ * become final and left the window. Blocks that are being written (`finalized.writing`) count as part of the log here,
+ * because the store may already have moved its window for them.
  */
 export function isStale({ table, log, finalized }: NodeState, pendingAt: number): boolean {
   return pendingAt < windowStart(table.params, (finalized.writing?.grown.log ?? log).range.size);
@@ -52,9 +52,9 @@ export function isStale({ table, log, finalized }: NodeState, pendingAt: number)
 
 /**
  * Returns the list of expired IDs to store together with an anchor (the recent final block to which the node jumps).
- * The list includes every pending transaction that was submitted to this node, because storing the anchor deletes the
- * stored mempool. {@link expirePending} stores a few of those transactions again afterwards, but the node may crash
- * before that write.
+ * Storing the anchor deletes the stored mempool, so the list includes every pending transaction that was submitted to
+ * this node. It even includes the few that {@link expirePending} keeps and stores again, because the node may crash
+ * before that second write.
  */
 export const expiredAtAnchor = ({ pool, mempool }: NodeState): TxId[] =>
   [...new Set([...mempool.expired, ...(pool.lanes.get("own")?.queue.keys() ?? [])])].slice(-EXPIRED_MAX);
@@ -64,7 +64,7 @@ export const expiredAtAnchor = ({ pool, mempool }: NodeState): TxId[] =>
  * that it skipped, so any pending transaction may already be final.
  * - Transactions from peers are dropped. The nodes to which they were submitted announce them again.
  * - Transactions that this node has accepted from its own clients get the status `expired`.
- * - Submissions that are still being written have no response yet, so the node keeps them and stores them again.
+ * - Submissions that are still being written are kept and stored again, because their clients still await a response.
  */
 export function expirePending(context: Context): void {
   const { node, out } = context;
@@ -75,8 +75,8 @@ export function expirePending(context: Context): void {
   emptyPool(pool);
   node.mempool.early.clear();
   // S16: send the peers an empty `hello`, which tells them that this node has lost its mempool (spreading.ts).
-  // Otherwise they would assume that this node still has the transactions that they sent earlier. Their next
-  // transactions cannot enter the mempool without those earlier ones.
+  // Otherwise a peer would not resend the transactions that it has already sent. That peer's next transactions must
+  // follow those earlier ones, and so could not enter the mempool.
   sendTo(context, neighbours(context), { type: "hello", sealed: null });
   for (const request of node.admission.requests.values()) request.isCovered = false;
   for (const id of [...node.mempool.wants.byId.keys()]) got(node.mempool.wants, id);
@@ -106,9 +106,9 @@ export function restoreExpired(context: Context, stored: readonly TxId[], reserv
 }
 
 /**
- * P40: drops clients' transactions that use a namespace that has become reserved. Once an amendment has enabled sealed
- * transactions, that namespace is only for validators' answers, which carry decryption shares (P38). Checks only the
- * given IDs. A transaction that is being stored stays until its write has finished.
+ * P40: drops those of `ids` that are clients' transactions in a newly reserved namespace. When an amendment enables
+ * sealed transactions, it reserves one namespace for validators' answers, which carry decryption shares (P38). A
+ * transaction that is still being stored is not dropped until its write has finished.
  */
 export function expireReserved(context: Context, ids: readonly TxId[]): void {
   const { pool, table } = context.node;

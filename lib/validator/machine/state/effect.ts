@@ -55,8 +55,8 @@ export type NodeEffect =
   /** Verify the signatures of the validator set change in transaction `id` (P29). */
   | { readonly type: "verifyChange"; readonly id: TxId; readonly checks: readonly SignatureCheck[] }
   /**
-   * Verify the signatures of a peer's answers, which are decryption shares for encrypted transactions (P38), and return
-   * `delivery` with the result.
+   * Verify the signatures of a peer's answers, which are decryption shares for encrypted transactions (P38). The input
+   * that reports the result must repeat `delivery`.
    */
   | { readonly type: "verifyAnswers"; readonly delivery: Delivery; readonly checks: readonly SignatureCheck[] }
   /** Sign a seat request or an approval with this node's signing key (P31). */
@@ -219,9 +219,11 @@ export type NodeInput =
       readonly txs: readonly Transaction[];
       /**
        * The gateway client that submits the transactions. Absent if the node's own user submits them, for example from
-       * the tab that runs the node. The quota on pending encrypted transactions applies only to gateway clients. The
-       * node's own user expects backpressure, not a refusal: if a validator set change voids an encrypted transaction,
-       * the tab encrypts and submits the payload again, and a refusal would then lose the payload.
+       * the tab that runs the node.
+       *
+       * The quota on pending encrypted transactions applies only to gateway clients. The node's own user gets
+       * backpressure instead of a refusal, because a refusal could lose a payload. When a validator set change voids an
+       * encrypted transaction, the tab encrypts the payload again, and relies on the node to accept that submission.
        */
       readonly client?: ClientId | undefined;
       /**
@@ -337,7 +339,8 @@ export type NodeNote =
   | { readonly type: "checkpoint"; readonly height: Height; readonly blockId: BlockId }
   /**
    * This node cannot sync, because every peer that is ahead has pruned the next block, and the node cannot skip that
-   * block. `firstKept` is the lowest height that these peers claim to have kept, and is unverified (P22).
+   * block (P22). `by` is the number of blocks by which the node is behind. `firstKept` is the lowest height that these
+   * peers claim to have kept, and is unverified.
    */
   | { readonly type: "pruned"; readonly by: number; readonly firstKept: Height }
   /**

@@ -39,16 +39,16 @@ export function noteUnstored({ latest }: Unstored, { header, position }: Assembl
 }
 
 /**
- * Returns the number of log entries that are known to be stored. That is `logSize`, the size of the node's log, without
- * the entries of the blocks that are still being written.
+ * Returns the number of log entries that are known to be stored: the size of the node's log (`logSize`), minus the
+ * entries of the blocks that are still being written.
  */
 export const storedLogSize = ({ writes, latest }: Unstored, logSize: number): number =>
   writes === 0 ? logSize : (latest.at(-writes)?.first ?? 0);
 
 /**
- * Completes the result of a store lookup, which gives each ID's height and log position (`places`), with the
- * transactions of final blocks that had not been written yet. If an ID is in the log more than once, returns its latest
- * position (P20).
+ * Adds to the result of a store lookup the transactions that the store may have missed, because their final blocks were
+ * still being written. `places` is that result: the height and log position of each ID, or null. If an ID is in the log
+ * more than once, its latest position is returned (P20).
  */
 export function withUnstored(
   { latest }: Unstored,

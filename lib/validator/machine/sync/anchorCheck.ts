@@ -92,9 +92,9 @@ export function checkAnchor(
   if (header.seatsAfter !== tableWith(node, steps, header.height + 1).setHash)
     return reject("wrong-set", `got block ${header.height} as an anchor, without the change that it makes`);
   // If the anchor block changes the validator set, check that the peer has omitted no earlier change from `steps`. The
-  // block's change transaction names the set that it replaces, which must be the set that results from `steps`. Nothing
-  // else would reveal an omission: the header names only the next set, and the certificate still verifies if the
-  // omitted change kept the certificate's signers.
+  // anchor's change transaction names the set that it replaces. That set must be the one that `steps` give for the
+  // anchor's height. No other check would reveal an omission. The anchor's header names only the next set, and its
+  // certificate still verifies if the omitted change did not affect the signers.
   if (header.seatsAfter !== table.setHash && changeIn(body[0])?.change.before !== table.setHash)
     return reject("wrong-set", `got block ${header.height} as an anchor, without the change before it`);
   // The anchor must be at least one deduplication window older than the peer's tip. The node gets no transaction IDs
@@ -138,8 +138,8 @@ export function judgeAnchor(
 ): "ours" | "unconfirmed" | "unknown" | Rejection {
   const { core } = node;
   const { ancestry } = node.catchUp;
-  // The node requested the anchor under its current validator set, and knows that this set has not changed up to its
-  // tip. A change that the peer claims at or below the tip is therefore false.
+  // Reject a set change at or below this node's tip. The node already knows all the changes up to its tip, and has
+  // asked the peer only for later ones.
   const first = steps[0]?.header.height ?? Number.POSITIVE_INFINITY;
   if (first <= core.tip.height) return reject("wrong-chain", `got a set change at height ${first}, which has none`);
   if (ancestry === null || !isBelowCheckpoint(node)) return "ours";
@@ -162,10 +162,10 @@ export function judgeAnchor(
 }
 
 /**
- * P34: true if the block that contains this validator set change is known to be on the node's chain. The change must
- * have come with an anchor that the caller has already found to be on that chain. A change at or above the checkpoint
- * then needs no further proof. Below the checkpoint, the block must be a known ancestor of the checkpoint, because
- * former validators can sign a different block that results in the same set.
+ * P34: true if the block that contains this validator set change is known to be on the node's chain. Call this only for
+ * a change that came with an anchor, and only after finding that anchor to be on the chain. A change at or above the
+ * checkpoint then needs no further proof. For a change below the checkpoint, the block must be a known ancestor of the
+ * checkpoint, because former validators can sign a different block that results in the same set.
  */
 export const isConfirmed = ({ checkpoint, catchUp }: NodeState, { certificate }: SeatStep): boolean =>
   certificate.height >= (checkpoint?.height ?? 0) ||

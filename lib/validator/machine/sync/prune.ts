@@ -17,23 +17,21 @@ import { PROOF_BLOCKS_MAX } from "./proof";
 
 /**
  * The safety margin that a pruning node keeps beyond the deduplication window, as a fraction of that window. A joining
- * peer starts from a block that is one window older than this node's tip (an anchor), and then downloads the
- * transaction IDs after that block. The chain grows meanwhile, so without the margin this node could prune those IDs
+ * peer starts from an anchor, a block that is one window older than this node's tip. The peer then downloads the
+ * transaction IDs after the anchor. The chain grows meanwhile, so without the margin this node could prune those IDs
  * before the peer has them.
  */
 const SLACK = 1 / 4;
 /**
- * The interval at which the node prunes (one pruning step), as a fraction. The node prunes each time the log has grown
- * by this fraction of the deduplication window. If `retention.ageMs` is set, the node also prunes each time this
- * fraction of that age has passed.
+ * The size of one pruning step. The node prunes each time the log has grown by this fraction of the deduplication
+ * window. If `retention.ageMs` is set, the node also prunes each time this fraction of `ageMs` has passed.
  */
 const STEP = 1 / 16;
 
 /**
- * The number of heights between two attempts to prune while an optional feature still needs old blocks (a hold). The
- * node makes these attempts even if the log has not grown, so that it notices when the hold ends. It makes them only
- * for a hold that starts more than `HELD_HEIGHTS` below the tip, and whose feature does not report when it stops
- * needing blocks (`Hold.isReported`).
+ * The number of heights after which the node retries pruning while an optional feature still needs old blocks (a hold).
+ * Some features do not report when their hold ends (`Hold.isReported` is false), so the node must poll, even if the log
+ * has not grown. It polls only while such a hold starts more than `HELD_HEIGHTS` below the tip.
  */
 const HELD_HEIGHTS = 16;
 
@@ -81,8 +79,8 @@ const lowest = (holds: readonly Hold[], isReported?: boolean): Height =>
 
 /**
  * Returns the reasons why the node keeps more history than its retention setting asks for. Returns an empty list while
- * the excess is at most two pruning steps (`STEP`). A feature that needs old blocks counts as a reason only once the
- * earlier blocks have been pruned, so that the feature is what stops the pruning.
+ * the excess is at most two pruning steps (`STEP`). A feature that needs old blocks is listed only once pruning has
+ * come close to the first of those blocks. Until then, that feature is not what stops the pruning.
  */
 export function whyNotPruning(context: Pick<Context, "node" | "features">): string[] {
   const { retention, kept, joining, table, core } = context.node;
@@ -96,12 +94,13 @@ export function whyNotPruning(context: Pick<Context, "node" | "features">): stri
 }
 
 /**
- * Gives up on skipped blocks that no peer has any more. The lost blocks directly follow the node's anchor, which is its
- * first stored block. The node prunes the anchor too, so that its history begins after the lost blocks and has no gap.
+ * Gives up on backfilling skipped blocks that no peer has any more. These lost blocks directly follow the node's first
+ * stored block, its anchor. This function prunes the anchor, so that the node's history begins after the lost blocks
+ * and has no gap.
  *
- * Such a loss can happen if the anchor was unusually old, and the peer that sent it had kept it only for an optional
- * feature (`keepFrom`). The peers' safety margin (`SLACK`) does not reach back that far, so they may prune the blocks
- * after the anchor before this node has backfilled them.
+ * Blocks can be lost if the anchor was unusually old: the peer that sent the anchor had kept it only for an optional
+ * feature (`keepFrom`). The peers' safety margin (`SLACK`) does not reach back that far, so the peers may prune the
+ * blocks after the anchor before this node has backfilled them.
  */
 export function pruneLostBlocks(context: Context, { from, until }: Span): void {
   const { retention, kept, table, core } = context.node;
