@@ -2,7 +2,7 @@
  * The block header. Votes sign its hash, which covers the parent, the commitment and, through the log root, all
  * transactions so far in their order. Headers of version 2 also commit to the namespaces of the block (P27) and to the
  * validators of the next height (P28). Version 3 widens the log size to 64 bits. The first byte tells the versions
- * apart: a header of version 1 begins with its height, whose first byte is 0.
+ * apart: versions 2 and 3 begin with their version number, and version 1 with the height, whose first byte is 0.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { codec, fixedBytes, type Part, struct, u8, u32, u64 } from "./codec";

@@ -72,8 +72,8 @@ export const roomCodePart: Part<string> = refine(textUpTo(8), (code) =>
 );
 
 /**
- * Counts the characters of a name with the same result in every browser. Intl.Segmenter differs between browsers, and
- * all nodes must agree on whether a record is valid.
+ * Counts the characters of a name. All nodes must agree on whether a name is valid, so the count must be the same in
+ * every browser. That rules out the standard tool, Intl.Segmenter, whose results differ between browsers.
  */
 const characters = (name: string): number =>
   name.length <= NAME_CHARS_MAX

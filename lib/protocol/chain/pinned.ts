@@ -26,8 +26,8 @@ export function attemptAfter({ genesis, api }: PinnedGenesis, timeMs: number): n
 }
 
 /**
- * Returns the time of an attempt to sign the genesis, decoded from the attempt's number, in milliseconds since the Unix
- * epoch. Returns null if the number is out of range for this `api` setting (see {@link ATTEMPTS}).
+ * Decodes an attempt number into the time of that attempt to sign the genesis, in milliseconds since the Unix epoch.
+ * Returns null if the number is outside the valid range, which depends on `api` (see {@link ATTEMPTS}).
  */
 export function timeOfAttempt({ genesis, api }: PinnedGenesis, attempt: number): number | null {
   const seconds = attempt - (api ? ATTEMPTS : 0);

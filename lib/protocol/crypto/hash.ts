@@ -12,9 +12,8 @@ export const HASH_BYTES = 32;
 let portable: (bytes: Uint8Array) => Bytes = nobleSha256;
 
 /**
- * Replaces the noble library's SHA-256, which is JavaScript, with a faster implementation in this thread. The speed
- * matters because a validator computes five hashes for each transaction, and browsers are slow to optimize JavaScript
- * in hidden tabs.
+ * Makes this thread use a faster SHA-256 than the noble library's JavaScript implementation. The speed matters because
+ * a validator computes five hashes for each transaction, and browsers are slow to optimize JavaScript in hidden tabs.
  */
 export function hashWith(faster: (bytes: Uint8Array) => Bytes): void {
   portable = faster;

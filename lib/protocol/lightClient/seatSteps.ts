@@ -1,7 +1,7 @@
 /**
  * Verifies a chain's validator set changes (P30). Each set takes effect at a height (`from`), and may certify only
- * blocks at or above that height. The certified header's `seatsAfter` must be the hash of the certifying set or of the
- * set that replaces it.
+ * blocks at or above that height. In each block that a set certifies, the header's `seatsAfter` must be the hash of
+ * that same set or of the set that replaces it.
  */
 import { err, ok, type Result } from "@/lib/base/result";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";

@@ -34,9 +34,10 @@ interface Held {
    */
   readonly orphans: Set<TxId>;
   /**
-   * The IDs that this node must request from this peer, although the mempool already has them from another peer. Such a
-   * "gap" is the predecessor of a transaction in this buffer, which keeps waiting until this same peer has delivered
-   * the gap. Gaps are tracked here, because the fetcher does not request transactions that the mempool already has.
+   * The IDs that this node must request from this peer, although the mempool already has them from another peer. Each
+   * is called a gap, and is the predecessor of a buffered transaction. The buffered transaction waits until this same
+   * peer has delivered the gap. Gaps are tracked here, because the fetcher does not request transactions that the
+   * mempool already has.
    */
   readonly gaps: Set<TxId>;
   bytes: number;
@@ -53,9 +54,9 @@ export interface Arrival {
 }
 
 /**
- * P23: the capacity of one peer's buffer. It equals the capacity of that peer's lane (its queue in the mempool). Buffer
- * and lane together can thus take all the pending transactions of the peer's own clients, which `LANE_LIMITS.own`
- * limits. If a transaction does not fit, this node drops it, and the peer announces it again later.
+ * P23: the capacity of one peer's buffer. It equals the capacity of that peer's lane (its queue in the mempool). A
+ * peer's own clients can have twice that much pending (`LANE_LIMITS.own`), so buffer and lane together have room for
+ * all of it. If a transaction does not fit, this node drops it, and the peer announces it again later.
  */
 const HELD_LIMITS = LANE_LIMITS.other;
 /**
@@ -137,9 +138,9 @@ function wake(early: Early, from: PeerId, id: TxId): void {
 }
 
 /**
- * If a transaction in the buffer of the peer `from` waits for `id`, and the mempool has `id` only from other peers,
- * records `id` as a gap. The node must request a gap from this peer too, because only a delivery by the same peer lets
- * the waiting transaction enter the mempool. See {@link takeGaps}.
+ * Records `id` as a gap: a transaction that the node must request from the peer `from`, although the mempool has it.
+ * `id` is a gap if a transaction in that peer's buffer waits for `id`, and only other peers have delivered `id`. The
+ * waiting transaction can enter the mempool only once `from` has delivered `id` too. See {@link takeGaps}.
  */
 export function noteGap(pool: Pool, early: Early, from: PeerId, id: TxId): void {
   const held = early.get(from);

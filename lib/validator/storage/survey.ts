@@ -48,10 +48,10 @@ export const surveySeat = ({ name, signingKey }: SeatName, journal: JournalConte
 const NO_PROMISE = -1;
 
 /**
- * Determines what rights the key has ({@link SeatSurvey.holds}). Of the records that decide this, only submitted
- * transactions are also searched for in the journal, because one of them may give the key a seat. The others never go
- * through the journal: the genesis, the validator sets, and the latest attempt at a genesis that the validator has
- * acknowledged.
+ * Determines what rights the key has ({@link SeatSurvey.holds}). A submitted transaction may give the key a seat, and
+ * may so far be only in the journal (the write-ahead log). Submissions are therefore read from both the database and
+ * the journal. The other records that matter never go through the journal: the genesis, the validator sets, and the
+ * latest genesis attempt that the validator has acknowledged.
  */
 async function holdingOf(
   key: PublicKey,

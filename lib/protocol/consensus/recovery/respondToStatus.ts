@@ -62,8 +62,8 @@ export function respondToStatus(context: StepContext, from: PeerId, status: Stat
 function learnIdleFrom(context: StepContext, { height, idleFrom }: Status): void {
   const { current } = context.state;
   const heights = heightsUntilIdle(context.table);
-  // A Status from a peer that is far behind counts as activity at this node's own height, and postpones idle mode.
-  // Adopting that peer's `idleFrom` would not postpone idle mode, because this node has already reached that height.
+  // If the peer is far behind, count its Status as activity at this node's own height, which postpones idle mode. The
+  // code below cannot have that effect, because this node has already reached such a peer's `idleFrom`.
   if (height + heights <= current.height) postponeIdle(context, current.height);
   const believed = Math.min(idleFrom, Math.max(height, current.height) + heights);
   // The capped value can be lower than this node's `idleFrom`, which must not decrease.
@@ -85,9 +85,9 @@ function mayRespond(context: StepContext, id: PeerId, peer: PeerState, kind: key
 
 function respond(context: StepContext, to: PeerId, status: Status): void {
   const { current, tipCertificate } = context.state;
-  // P43: if the peer's tip is from an earlier era (range of rounds) than our tip, a revival has restarted the table
-  // since then, and may have abandoned the peer's tip. The peer gets our finality certificate for the height of the
-  // peer's tip, so that the peer can see whether the two blocks differ.
+  // P43: if the peer's tip is from an earlier era (range of rounds) than this node's tip, a revival lies between the
+  // two tips. That revival may have abandoned the peer's tip. So send this node's finality certificate for the height
+  // of the peer's tip, which shows the peer whether the two chains differ there.
   if (status.tipCertificate !== null && status.tipCertificate.round < eraStart(tipCertificate?.round ?? 0))
     emit(context, { type: "serveDecision", peer: to, height: status.height - 1 });
   if (status.height < current.height) return emit(context, { type: "serveDecision", peer: to, height: status.height });
@@ -102,8 +102,8 @@ function respond(context: StepContext, to: PeerId, status: Status): void {
     if (at.nullifyCertificate !== null && !bitmapHas(status.nullified, roundInEra(round)))
       emit(context, { type: "send", to, message: { type: "certificate", certificate: at.nullifyCertificate } });
   sendRound(context, to, status.round, status.seen);
-  // The certificates sent above will move the peer into our round, so it gets that round's proposal now. If it had to
-  // ask with another Status, the rate limit might leave that Status unanswered.
+  // Also send the proposal of this node's round, because the certificates sent above will move the peer into that
+  // round. Otherwise the peer would have to ask with another Status, which the rate limit might leave unanswered.
   if (status.round < current.round) sendRound(context, to, current.round, NOTHING_SEEN);
   // P5: if this validator has already broadcast its commitment for the next height (`ahead`), it sends that commitment
   // again, because the peer may not have been connected at the time of the broadcast.
@@ -135,9 +135,10 @@ function sendCommitment(context: StepContext, to: PeerId, round: Round): void {
 }
 
 /**
- * Sends this validator's own votes of all rounds that the peer does not know to be nullified. Also forwards other
- * validators' votes of the peer's round, once this validator is in a later round or past its deadline. Two validators
- * without a link get each other's votes only in this way (P26).
+ * Sends the votes that the peer may lack:
+ * - This validator's own votes, of the peer's round and of every round that the peer has not reported as nullified.
+ * - Other validators' votes of the peer's round, once this validator is in a later round or its round has timed out.
+ *   Two validators without a link get each other's votes only in this way (P26).
  */
 function sendVotes(context: StepContext, to: PeerId, { round, nullified, seen }: Status): void {
   const { current } = context.state;

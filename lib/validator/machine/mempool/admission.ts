@@ -31,9 +31,9 @@ import { expireReserved, isInStoredWindow, isStale, withinWindow } from "./windo
  */
 const FULL_WAIT_MS = 15_000;
 /**
- * P23: limits the submissions of this node's own user that wait in the admission queue. The limits equal the capacity
- * of the mempool's local lane. They do not apply to a gateway's clients, because a gateway already limits the memory of
- * those requests before it reads them.
+ * P23: how much this node's own user may have waiting in the admission queue. The limits equal the capacity of the
+ * mempool's local lane. They do not apply to requests from a gateway's clients, because the gateway already limits the
+ * memory for those requests before it reads them.
  */
 const { txs: TXS_MAX, bytes: BYTES_MAX } = LANE_LIMITS.own;
 /** The request ID for a validator set change that this node submits itself. No client awaits the response. */
@@ -95,9 +95,9 @@ function lookUp({ node, out }: Context, request: RequestId, entries: readonly En
 }
 
 /**
- * Handles the result of a request's lookup. The node does not repeat the lookup if a block became final meanwhile,
- * because on a slow store it would repeat the lookup forever. Instead, {@link settleSubmissions} marks the waiting
- * transactions that such a block contains.
+ * Handles the result of a request's store lookup. The result can miss a block that became final during the lookup, but
+ * {@link settleSubmissions} has already marked the waiting transactions that such a block contains. Repeating the
+ * lookup after every such block would never end on a slow store.
  */
 export function onSubmitLookedUp(
   context: Context,
@@ -169,8 +169,9 @@ export function admitWaiting(context: Context): void {
 }
 
 /**
- * Moves waiting transactions into the mempool while there is room, one from each client in turn, and returns the moved
- * ones. If a client's next transaction cannot be moved yet, the client keeps its place in that order.
+ * Moves waiting transactions into the mempool while there is room, and returns the moved transactions. The clients are
+ * served round-robin, one transaction at a time. If a client's next transaction cannot be moved yet, the client keeps
+ * its place in line.
  */
 function takeTurns(context: Context): Storing[] {
   const { node } = context;
@@ -182,8 +183,8 @@ function takeTurns(context: Context): Storing[] {
     const request = present(requests.get(id), "a request that waits");
     const entry = present(request.entries[request.next], "a transaction that waits");
     // Skip this client until the lookup of its request has finished. Also skip the client while the store would wrongly
-    // ignore its transaction as a duplicate. That happens if the client resubmits an old final transaction that has
-    // left the node's deduplication window, but not yet the store's window, which moves a little later.
+    // ignore its transaction as a duplicate. A client may resubmit a final transaction once it has left the node's
+    // deduplication window. The store moves its own window a little later, and until then sees a duplicate.
     if (!request.isLookedUp || (!entry.isFinal && isInStoredWindow(node, entry.oldIndex))) continue;
     // Stop at the first transaction that does not fit. It could wait forever if smaller transactions went ahead.
     if (room <= 0 || isLaneFull(node, entry.tx)) break;
@@ -202,9 +203,9 @@ function takeTurns(context: Context): Storing[] {
 function take(context: Context, request: RequestId, { retryFrom, isCovered }: Request, entry: Entry): Storing | null {
   const { node } = context;
   const { at, id, tx, isFinal } = entry;
-  // If a client retries a submission that got no response, `retryFrom` is the log size before its first attempt. The
-  // retry is late if the deduplication window has moved past that position. The first attempt may then be final
-  // although the lookup cannot find it.
+  // Refuse a retry that comes too late. When a client retries a submission that got no response, `retryFrom` is the log
+  // size before the first attempt. If the deduplication window has moved past that position, the first attempt may be
+  // final although the lookup did not find it.
   const isLate = !isCovered && retryFrom !== null && !node.pool.laneOf.has(id) && isStale(node, retryFrom);
   // P40: validate the transaction again. While it waited, an amendment may have enabled sealed transactions, which
   // reserves a namespace for the validators.
@@ -218,10 +219,10 @@ function take(context: Context, request: RequestId, { retryFrom, isCovered }: Re
 }
 
 /**
- * Submits a validator set change of this node, and returns the transaction's ID. The salt comes from the tip's ID, so
- * that a later attempt normally gets a new transaction ID. A change can become final without taking effect, and must
- * then be submitted again under another ID.
- * @param saltBytes the length of the salt. From a node that may not submit, peers accept at most one byte (P19).
+ * Submits a validator set change of this node, and returns the transaction's ID. A change can become final without
+ * taking effect, and must then be submitted again under another ID. The salt therefore comes from the tip's ID, so that
+ * a later attempt normally gets a new transaction ID.
+ * @param saltBytes the length of the salt. If this node may not submit, its peers accept at most one byte (P19).
  */
 export function submitChange({ node, out }: Context, approved: ApprovedChange, saltBytes = 1): TxId {
   const { tip } = node.core;
@@ -236,9 +237,9 @@ export const isChangePending = ({ admission, pool }: NodeState, id: TxId | null)
   id !== null && (admission.changes.has(id) || pooledTx(pool, id) !== undefined);
 
 /**
- * Adds this node's own validator set change to the mempool, unless the lookup has found the transaction final. The
- * transaction may be final already, because any node can put a copy of the change into a block. A final transaction in
- * the mempool would make every proposal of this validator invalid.
+ * Adds this node's own validator set change to the mempool, unless the store lookup has found that the change is
+ * already final. That can happen because any node can put a copy of the change into a block. A final transaction in the
+ * mempool would make every proposal of this validator invalid.
  *
  * A change bypasses the admission queue, and is accepted even if the log is too full for other transactions (P29).
  */
@@ -276,8 +277,8 @@ export function onNotWritten(context: Context, { taken }: Submitted): void {
 }
 
 /**
- * True if the admission queue waits for more than a lookup or a write: either the mempool has no room, or the node has
- * just started and still defers all submissions (hold.ts).
+ * True if the admission queue is blocked: either the mempool has no room, or the node has just started and still defers
+ * all submissions (hold.ts). Waiting for a store lookup or a write does not count as blocked.
  */
 const isBlocked = (node: NodeState): boolean =>
   node.mempool.holdUntilMs !== null || roomFor(node) <= 0 || isNextTooLarge(node);

@@ -12,9 +12,9 @@ import { hasWindow } from "@/lib/validator/machine/state/joinState";
 const LEVEL_BLOCKS = 2;
 
 /**
- * Runs after every input. Stops deferring submissions as soon as one of these holds: the node is up to date with a
- * peer, has finished syncing, is the only validator, or has waited until `holdUntilMs`. However, a node that has
- * skipped ahead to an anchor keeps deferring until it has downloaded all IDs of the deduplication window.
+ * Runs after every input. Stops deferring submissions as soon as the node is up to date with a peer, has finished
+ * syncing, is the only validator, or has waited until `holdUntilMs`. However, a node that has skipped ahead to an
+ * anchor keeps deferring until it has downloaded all IDs of the deduplication window.
  */
 export function endHoldIfDue(context: Context, hasAdvanced: boolean): void {
   const { node, now } = context;

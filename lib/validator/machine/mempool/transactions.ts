@@ -89,8 +89,9 @@ export const addSubmission = (node: NodeState, id: TxId, tx: Transaction, isChan
   logRefusal(node, id, isChange) ?? submitToPool(node.pool, id, tx);
 
 /**
- * Builds the write that stores these submissions. If a client has submitted a transaction a second time, the
- * transaction is written again, because the first write may not have finished.
+ * Builds the write that stores these submissions. If a client submits a transaction a second time, the transaction is
+ * written again. The client's response must wait until the transaction is durable, and the first write may not have
+ * finished.
  *
  * On a table with a deduplication window, the second write is skipped if the first write has finished. The node deletes
  * the stored transaction when it becomes final, or when the node skips ahead to a recent final block (an anchor). A
@@ -112,8 +113,9 @@ const SHARE_USED = reject(
 );
 
 /**
- * Returns a rejection if the chain could reach its maximum number of transactions before this transaction is included,
- * or if this node cannot yet tell whether the transaction is final; otherwise undefined.
+ * Returns a rejection in either of these cases, and otherwise undefined:
+ * - This node is still downloading the deduplication window, so it cannot tell whether the transaction is final.
+ * - The log could reach its maximum size before the transaction is included.
  */
 function logRefusal(node: NodeState, id: TxId, isChange: boolean): Rejection | undefined {
   const { pool, log, table } = node;
@@ -167,8 +169,8 @@ export function poolChanged(context: Context): void {
  * already be on their way to the peer. The peer gets any remaining transactions from other peers or through sync.
  *
  * S40: an observer gets only the transactions that a proposed or final block lists, unless the observer forwards
- * transactions for this node. Knowing a pending transaction's ID is not enough, because each response also names the ID
- * of the transaction before it (its predecessor). From one ID, an observer could otherwise fetch all earlier pending
+ * transactions for this node. The reason is that a response with a pending transaction also names the ID of the
+ * transaction before it (its predecessor). An observer that knew one ID could otherwise fetch all earlier pending
  * transactions, one after another.
  */
 export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): void {
@@ -183,10 +185,9 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     const tx = (getsPending ? pooledTx(node.pool, id) : undefined) ?? bodyIn(node.blocks.assembly, id) ?? final.get(id);
     const isNews = (named: TxId | null | undefined) => ![named, undefined].includes(predecessorToSend(node.pool, id));
     if (tx === undefined) continue;
-    // If this node is a validator and a proposed block lists the transaction, the request is urgent, and is served even
-    // if an earlier copy may still be in transit. A request for a large transaction is urgent only after a round has
-    // failed. A needless second copy of a large transaction would delay the next round, and that delay would cause
-    // another needless copy.
+    // An urgent request is served even if an earlier copy may still be in transit. A request is urgent if this node is
+    // a validator and a proposed block lists the transaction. For a large transaction, a round must also have failed,
+    // because a needless second copy would delay the next round, and that delay would cause another needless copy.
     const isWorthIt = hasRoundFailed || encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
     const isUrgent = isWorthIt && node.core.seat !== null && bodyIn(node.blocks.assembly, id) !== undefined;
     if (sent !== undefined && !takeRequest(sent, id, context.now.monotonicMs, isNews, isUrgent)) continue;
@@ -194,9 +195,9 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     if (bytes > RESPONSE_BYTES_MAX) break;
     bodies.set(id, tx);
   }
-  // The flag `toAll` tells a validator that it need not forward the transactions. If this node is an observer and a
-  // validator requests the node's own transactions, set the flag, because the node has announced them to the other
-  // validators too. Omit the flag if the node has picked this validator to forward its transactions.
+  // The flag `toAll` tells a validator that it need not forward the transactions. If this node is an observer, it sets
+  // the flag on its own transactions, because it has announced them to the other validators too. It omits the flag if
+  // the requester is one of the validators that it has picked to forward its transactions.
   const to = node.core.seat === null ? towardsSeats(context) : [];
   const isAnnounced = to.includes(from) && [...bodies.keys()].every((id) => isOwn(node.pool, id));
   const forwarders = spreadersAmong(context, to) ?? forwardersAmong(node, to);

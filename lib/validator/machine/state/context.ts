@@ -70,8 +70,8 @@ export interface Hold {
   readonly from: Height;
   readonly reason: string;
   /**
-   * True if the feature sets `joining.mayPruneMore` whenever it raises `from`, and so allows more blocks to be pruned.
-   * If false, the pruning code notices a higher `from` only by calling `keepFrom` periodically.
+   * True if the feature notifies the pruning code whenever `from` rises, by setting `joining.mayPruneMore`. If false,
+   * the pruning code must poll `keepFrom` to learn that it may prune more blocks.
    */
   readonly isReported: boolean;
 }

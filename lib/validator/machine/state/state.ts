@@ -70,7 +70,8 @@ export interface NodeState {
   readonly joining: Joining;
   /**
    * The position at which the stored history begins. The position moves forward when the node prunes, or skips ahead to
-   * a recent block (an anchor). The node updates this field first, so the store may still hold older blocks (P22).
+   * a recent block (an anchor). This field changes before the store does, so the store may still hold older blocks
+   * (P22).
    */
   kept: Kept;
   retention: Retention;
@@ -134,9 +135,9 @@ export interface MempoolState {
    */
   readonly early: Early;
   /**
-   * A node that has just started makes submissions wait, at most until this time. The node may be about to skip ahead
-   * to a recent block, which would drop every transaction that it had accepted (mempool/hold.ts). Null once the wait
-   * has ended, and on tables without a deduplication window.
+   * The latest time until which a node that has just started makes submissions wait. Null once the wait has ended, and
+   * on tables without a deduplication window. Submissions wait because the node may be about to skip ahead to a recent
+   * block, and a skip drops every transaction that the node has accepted (mempool/hold.ts).
    */
   holdUntilMs: number | null;
   /** The IDs of the client transactions that this node has most recently dropped as expired, oldest first (P19). */
@@ -217,13 +218,13 @@ export interface Neighbour {
   standing?: Standing;
   motionIds?: readonly string[];
   /**
-   * P42: when a peer gains the right to read through an operator's vouch, this node sends the peer its Status. This
-   * field is the last height at which the node did so, and limits these messages to one per height.
+   * P42: the last height at which this node sent the peer a Status because a vouch had given the peer the right to
+   * read. The node sends at most one such Status per height.
    */
   greetedAt?: Height;
   /**
-   * A peer that may not submit transactions may still deliver validator set changes, one at a time. The change waits
-   * here while its signatures are verified. Null if no change is waiting.
+   * The validator set change from this peer whose signatures are being verified; null if there is none. Used for a peer
+   * that may not submit transactions. Such a peer may still deliver validator set changes, but only one at a time.
    */
   change: { readonly id: TxId; readonly tx: Transaction; readonly pendingAt: number } | null;
   /**

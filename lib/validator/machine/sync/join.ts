@@ -40,10 +40,10 @@ export const ANCHOR_CHECK: Height = 0;
  */
 const HOLD_MS = 2_000;
 /**
- * How much longer the node keeps trying ordinary sync before it skips to an anchor, if too few validators confirm that
- * they have pruned the next block (see {@link wantedFrom}). Without that confirmation, the peer that claims to have
- * pruned the block may be lying. The value is twice the longest request timeout, so that a slow validator can still
- * deliver the block. An unresponsive validator delays the node by no more than this time.
+ * The extra time that the node gives ordinary sync before it skips to an anchor (see {@link wantedFrom}). It applies if
+ * too few validators confirm that they have pruned the next block, because the peer that reported the pruning may then
+ * be lying. The value is twice the longest request timeout, so that a slow validator can still deliver the block. An
+ * unresponsive validator delays the node by no more than this time.
  */
 const UNCONFIRMED_MS = 160_000;
 
@@ -63,8 +63,8 @@ export function pumpJoin(context: Context): void {
   if (needsEveryBlock(node)) return reportIfPruned(context);
   const logSizeMin = wantedFrom(context);
   if (logSizeMin === null) return;
-  // An anchor lies a whole deduplication window before the peer's tip. Even blocks of the maximum size need `blocksMin`
-  // heights to fill one window, so a peer has a useful anchor only if it is further ahead of this node than that.
+  // An anchor lies a whole deduplication window before the peer's tip, and a window spans at least `blocksMin` blocks.
+  // So a peer's anchor is useful only if the peer is more than `blocksMin` blocks ahead of this node.
   const blocksMin = Math.max(2, Math.ceil(table.params.dedupWindow / table.params.maxBlockTxs));
   const ahead = [...sync.heads]
     .filter(([peer, head]) => head - core.tip.height > blocksMin || hasPruned(joining, peer, core.tip.height + 1))
@@ -100,17 +100,17 @@ export const awaitsAnchor = ({ node: { joining, core }, now }: Context): boolean
 
 /**
  * Returns the smallest log size that an anchor must have for the node to adopt it at once, without first trying
- * ordinary sync. Returns null if the node has too much to lose, because adopting an anchor discards the node's history
- * and expires its pending transactions.
+ * ordinary sync. Adopting an anchor discards the node's history and expires its pending transactions. If the node would
+ * lose too much in this way, the result is null.
  * @param atMs the time at which the age of the node's tip is measured
  */
 function eagerFrom({ sync, core, table, pool, retention, kept, execution }: NodeState, atMs: number): number | null {
   const { logSize, timestampMs } = core.tip;
   const window = table.params.dedupWindow ?? 0;
   if (!retention.maySkip || needsAllBlocks(table) || sync.wholeUntil === IN_ORDER || ownSize(pool) > 0) return null;
-  // E19: a validator that executes the Ethereum chain skips blocks only if it has to, because skipping risks a
+  // E19: a validator that executes the Ethereum chain always tries ordinary sync first, because skipping blocks risks a
   // deadlock. After skipping, the validator could resume execution only from a state that the other validators have
-  // certified, and they might be unable to certify a state without this validator's signature.
+  // certified. They might be unable to certify a state without this validator's signature.
   if (execution !== undefined && core.seat !== null) return null;
   if (logSize === 0) return 1;
   if (retention.ageMs > 0 && atMs - timestampMs < retention.ageMs) return null;
@@ -118,8 +118,8 @@ function eagerFrom({ sync, core, table, pool, retention, kept, execution }: Node
   // history is that short if the node has only just joined, or if the chain was still short when the node was last
   // online.
   if (logSize - kept.logIndex <= 2 * window) return logSize + window;
-  // A node that prunes may skip to an anchor that is far enough ahead: after syncing that far block by block, the node
-  // would prune its present history anyway.
+  // A node that prunes (`retention.entries`) may skip to an anchor if it would lose its present history anyway, by
+  // pruning that history while it synced block by block to the peer's tip.
   return retention.entries === null ? null : logSize + Math.max(window, retention.entries - window);
 }
 
@@ -145,8 +145,8 @@ function wantedFrom(context: Context): number | null {
 function isPruningConfirmed(context: Context): boolean {
   const { joining, core, table, sync } = context.node;
   const hasReported = (peer: PeerId): boolean => hasPruned(joining, peer, core.tip.height + 1);
-  // P34: a node whose tip is below its checkpoint knows only an outdated validator set, so it cannot count validators.
-  // Instead, every peer whose chain has reached the checkpoint must have reported that it has pruned the next block.
+  // P34: a node whose tip is below its checkpoint has an outdated validator set, and cannot tell which peers are
+  // validators now. Such a node instead needs the report from every peer whose chain has reached the checkpoint.
   if (isBelowCheckpoint(context.node))
     return [...sync.heads].every(([peer, head]) => head < sync.landmark || hasReported(peer));
   const validators = seatedPeers(context);
@@ -170,8 +170,8 @@ function reportIfPruned(context: Context): void {
   const next = core.tip.height + 1;
   const peers = [...sync.heads.keys()];
   if (joining.toldPruned === next || !peers.every((peer) => hasPruned(joining, peer, next))) return;
-  // So far only the peers that claim to be ahead have reported the pruning. They may all be faulty, and this node may
-  // in fact be up to date. So require the validators to confirm the pruning too.
+  // Require the validators to confirm the pruning too. The check above covers only the peers that claim to be ahead.
+  // Those peers may all be faulty, and this node may in fact be up to date.
   if (!isPruningConfirmed(context)) return;
   joining.toldPruned = next;
   const firstKept = Math.min(...peers.map((peer) => joining.prunedBelow.get(peer) ?? next));
@@ -236,9 +236,9 @@ function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHe
     const { trial } = node.joining;
     trial.anchorHeight = Math.max(trial.anchorHeight, height);
     if (now.monotonicMs < trial.untilMs + (isPruningConfirmed(context) ? 0 : UNCONFIRMED_MS)) return;
-    // A gateway adopts only the newest anchor that it has seen while it waited for ordinary sync (`trial`). After an
-    // old anchor from a faulty peer, that peer might be the only source of the next block. The gateway could not escape
-    // by skipping again, because it can adopt an anchor only once.
+    // A gateway adopts only the newest anchor that it has seen while it waited for ordinary sync (`trial`). A faulty
+    // peer could send an anchor so old that no other peer still has the next block. The gateway would then depend on
+    // that peer, because a gateway can adopt an anchor only once.
     if (node.sync.wholeUntil === IN_ORDER && height < trial.anchorHeight) return;
   }
   const steps = attempt.steps.filter(({ header }) => header.height <= height);

@@ -24,11 +24,11 @@ import type { Build, NodeState } from "@/lib/validator/machine/state/state";
 const LATE_HEIGHTS = 32;
 /**
  * If a validator has still not signed its answers to a block that is more than this many heights old, the validator
- * stops attesting new blocks. Every quorum includes f + 1 honest validators, so the chain pauses until f + 1 honest
- * validators have signed their answers.
+ * stops attesting new blocks. Every quorum includes f + 1 honest validators. The chain therefore pauses until f + 1
+ * honest validators have signed their answers, which is enough for decryption.
  *
- * An answer counts only if it becomes final within `ANSWER_HEIGHTS_MAX` heights of its block. Pausing halfway leaves
- * the other half of those heights for the answers to become final.
+ * An answer counts only if it becomes final within `ANSWER_HEIGHTS_MAX` heights of its block. The chain pauses after
+ * half of those heights, so that the other half remains for the answers to become final.
  */
 const OVERDUE_HEIGHTS = ANSWER_HEIGHTS_MAX / 2;
 /** The longest time that a proposer waits for answers, as a fraction of `roundMs`. */
@@ -103,12 +103,12 @@ function lacksAnswers({ answering: { owed, signed }, core: { tip }, pool, table 
 }
 
 /**
- * True if the proposer must leave a pending validator set change out of its block. A validator attests such a change
- * only if all its own answers (key shares for envelopes) are final or in that block.
+ * True if the proposer must leave a pending validator set change out of its block.
  *
- * The proposer cannot know when the other validators meet that condition, so it proposes the change once its own
- * answers are final. If the attempt comes too early, the round fails, and later rounds of that height leave the change
- * out. After each attempt the proposer pauses for twice as many heights as before.
+ * A validator attests a block with a change only if all of that validator's answers (key shares for envelopes) are
+ * final or in the block. The proposer cannot know when the other validators meet this condition, so it proposes the
+ * change once its own answers are final. If that is too early, the round fails, and later rounds of the same height
+ * leave the change out. The proposer tries again some heights later, and doubles this interval with each attempt.
  */
 export function defersChange(node: NodeState, height: Height): boolean {
   const { table, answering, core } = node;
@@ -127,9 +127,9 @@ export function defersChange(node: NodeState, height: Height): boolean {
 }
 
 /**
- * Returns the transactions of `taken` without the validator set changes, but keeps any change that is known to be
- * invalid. A proposer that postpones a change cannot just move it further back in the block. A change takes effect only
- * as a block's first transaction, and in any other position it would become final without effect.
+ * Returns `taken` without the validator set changes that could still take effect. Changes that are known to be invalid
+ * stay in the result. To postpone a change, the proposer must leave it out of the block altogether. A change takes
+ * effect only as a block's first transaction, so in a later position it would become final without effect.
  */
 export const withoutChanges = ({ table, blocks }: NodeState, taken: readonly Pooled[], height: Height): Pooled[] =>
   taken.filter(({ id, tx }) => blocks.changes.get(id) === "invalid" || pendingChange(table, height, tx) === null);
@@ -160,7 +160,7 @@ function mayAttest(node: NodeState, { header, txIds, body }: Assembled): boolean
   if (header.seatsAfter !== table.setHash) return hasAnswered(answering, txIds);
   if (header.height - Math.min(...answering.owed.keys()) > OVERDUE_HEIGHTS) return false;
   // While a validator set change is pending, refuse a block with envelopes, but only if the block is from round 0. An
-  // honest proposer may not know about the change, so refusing such blocks in later rounds could make every round fail.
+  // honest proposer might be unaware of the change, so refusing such blocks in later rounds could fail every round.
   return (
     roundInEra(header.round) > 0 ||
     !isChangePending(node, header.height) ||
