@@ -55,8 +55,8 @@ function pathsIn(entries: readonly NamespaceEntry[]): (index: number) => readonl
 }
 
 /**
- * Checks that `txIds` are all transactions of the namespace in this header's block. Returns what is wrong with the
- * proof, or undefined.
+ * Checks that `txIds` is the complete list of the namespace's transactions in this header's block. Returns what is
+ * wrong with the proof, or undefined if the proof is valid.
  * @param txIds the ids of the namespace's transactions, in the block's order
  */
 export function validateNamespaceProof(

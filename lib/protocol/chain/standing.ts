@@ -61,8 +61,8 @@ export interface RevivalReport {
   /** The validators that do not take part in the revival, in ascending order. */
   readonly without: readonly PublicKey[];
   /**
-   * The highest round, at the height after `tipId`, that the sender has either entered or promised to resume voting in.
-   * Such a promise comes from an earlier revival plan.
+   * The sender's current round at the height after `tipId`. If the sender has promised, in an earlier revival plan, to
+   * resume voting in a higher round, this field holds that higher round instead.
    */
   readonly round: Round;
   /** The sender's newest finality vote at the height after `tipId`. */
@@ -149,9 +149,9 @@ export interface Stuck {
    */
   readonly lost: readonly Seat[];
   /**
-   * The validators that still have their stored votes, but cannot vote with the others, because a revival has separated
-   * them. A revival moves its participants to a new round. A validator that has not completed the revival, or took no
-   * part in it, does not start this height in that round.
+   * The validators that still have their stored votes, but that a revival keeps from voting in the same round as the
+   * others. A revival moves its participants to a new round. A validator that took no part in the revival, or has not
+   * completed it, does not move with them.
    */
   readonly apart: readonly Seat[];
   /** The validators that have no link to this node, or that the operator has named to leave out of a revival. */

@@ -94,8 +94,8 @@ export function noteLastVoteTime(context: StepContext): void {
 }
 
 /**
- * Returns an editable copy of a round, for adding attestations or finality votes. Unlike `editRound`, it does not set
- * `isDecisive`, which makes `step` evaluate the rules. No rule depends on these votes until they form a certificate.
+ * Returns an editable copy of a round, for adding attestations or finality votes. No rule depends on these votes until
+ * they form a certificate. So unlike `editRound`, this function does not ask `step` to run the rules (`isDecisive`).
  */
 export const editVotes = (context: StepContext, round: Round): Pick<Draft<RoundState>, "attestations" | "finalities"> =>
   copiedRound(context, round);
@@ -118,8 +118,8 @@ function copiedHeight(context: StepContext): Draft<HeightState> {
 }
 
 /**
- * Returns a new copy of the round on every call, even within one step. A caller may hold the round as it was before the
- * edit, and that value must not change.
+ * Returns an editable copy of the round. Every call makes a new copy, even within one step, because a caller may still
+ * have a reference to the previous copy, and expects that copy not to change.
  */
 function copiedRound(context: StepContext, round: Round): Draft<RoundState> {
   const height = copiedHeight(context);

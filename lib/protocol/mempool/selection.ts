@@ -71,9 +71,9 @@ function takeInTurns(pool: Pool, limits: Limits, turns: Turn[]): Pooled[] {
 type Turn = Iterator<Pooled, undefined>[];
 
 /**
- * Builds the round-robin with which a proposer fills a block, without the lanes for validators' decryption shares. Each
- * lane (a sender's queue) gets one turn per cycle, but all observers share a single turn, so that many observers cannot
- * outweigh the validators.
+ * Builds the round-robin with which a proposer fills a block. Each lane (a sender's queue) gets one turn per cycle, but
+ * all observers share a single turn, so that many observers cannot outweigh the validators. The lanes for validators'
+ * decryption shares are not included.
  */
 function turnsOf(pool: Pool, rotation: number): Turn[] {
   const turns = new Map<LaneId | "guests", Turn>();

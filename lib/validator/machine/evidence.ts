@@ -29,8 +29,8 @@ export function onEvidence(context: Context, evidence: Evidence): void {
     out.push({ type: "write", batch: { evidence: [evidence] }, vote: null, purpose: { type: "nothing" } });
     sendTo(context, neighbours(context), { type: "evidence", evidence });
   } else accused.countedAt = height;
-  // P34: every trace event uses the seat numbers of the current validator set, so the node emits no event about a
-  // former validator.
+  // P34: emit no event about a former validator. Trace events use the seat numbers of the current validator set, in
+  // which a former validator has no seat.
   const seat = seatOf(node.table, signingKey);
   if (seat !== null) trace(context, { type: "accused", seat, signingKey, height, round });
 }
@@ -51,8 +51,8 @@ export function restoreEvidence(node: NodeState, stored: readonly Accusation[]):
 
 /**
  * Returns the keys that may have signed a piece of stored evidence, the most likely key first. Normally the signer is
- * the validator that had the seat at the evidence's height. However, release 1.4.0 and earlier also stored evidence for
- * future heights, and the signer of such evidence may be an earlier holder of the seat.
+ * the validator that had the seat at the evidence's height. However, versions up to 1.4.0 also stored evidence for
+ * future heights. The seat may have changed hands before such a height, so its earlier holders are included too.
  */
 export function suspectsOf({ sets }: Pick<NodeState, "sets">, { first }: Evidence): PublicKey[] {
   const owners = sets.flatMap(({ from, seats }) => (from <= first.height && seats[first.seat]?.signingKey) || []);

@@ -108,8 +108,8 @@ export function heardClaim({ peers, sync }: NodeState, from: PeerId, height: Hei
 }
 
 /**
- * Handles a peer's hello. admit.ts has checked that the peer is on this network, so the validator accepts the peer's
- * messages from now on.
+ * Handles a peer's `hello`. admit.ts has already checked that the peer is on this network, so this node accepts the
+ * peer's messages from now on.
  */
 export function onHello(context: Context, from: PeerId): void {
   const peer = context.node.peers.get(from);

@@ -10,7 +10,7 @@ import type { KeyRange } from "./keys";
 export const TABLES = [
   /**
    * Marks, which are named metadata records. Examples are the signed genesis, the vote floor (the lowest height at
-   * which the validator may sign), and the promised attempt (the latest attempt at a genesis that it has acknowledged).
+   * which the validator may sign), and the promised attempt (the newest genesis draft that the validator has signed).
    */
   "marks",
   "slots",
@@ -39,8 +39,8 @@ export interface Entry {
 }
 
 /**
- * The reads of one transaction. The caller must await nothing else during the transaction, because IndexedDB commits a
- * transaction as soon as it has no pending requests.
+ * The reads of one database transaction. While that transaction is open, the caller must await only these reads,
+ * because IndexedDB commits as soon as no request is pending.
  */
 export interface Reader {
   get(table: TableName, key: string): Promise<Bytes | undefined>;
@@ -83,8 +83,8 @@ export interface Engine {
   read<T>(tables: readonly TableName[], body: (reader: Reader) => Promise<T>): Promise<T>;
   /**
    * Runs `body`, which reads, and then applies the changes that `body` returns, in order and atomically. No other
-   * transaction on these database tables runs in between. If `body` throws, nothing is changed. If the write itself
-   * rejects, nothing was changed either, unless the error's code is `failed`: then the outcome is unknown.
+   * database transaction on the same `tables` runs in between. If `body` throws, nothing is changed. If the write
+   * itself rejects, nothing was changed either, unless the error's code is `failed`: then the outcome is unknown.
    */
   write<T>(
     tables: readonly TableName[],
@@ -95,9 +95,9 @@ export interface Engine {
    * A faster form of `write` that does not wait for a read first. It inserts the `fresh` records, whose keys must not
    * exist yet, and applies `changes`, with `strict` durability. That takes one round trip instead of two, which matters
    * if the database runs in another process. An engine that would gain nothing omits the method.
-   * @param seen the database table and key of a record to read in the same transaction
-   * @returns the value that the record `seen` had just before the write. If a key of `fresh` already exists, returns
-   *   undefined and changes nothing.
+   * @param seen the database table and key of a record to read in the same database transaction
+   * @returns that record's value from just before the write. If a key of `fresh` already exists, returns undefined and
+   *   changes nothing.
    */
   add?(
     tables: readonly TableName[],

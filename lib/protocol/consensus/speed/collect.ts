@@ -32,8 +32,8 @@ const HEARD_MS = 20_000;
 
 /**
  * If a proposer fails to collect the votes this many times in a row, this validator broadcasts its votes in that
- * proposer's rounds. Such failures can go on forever: each end measures a link's latency itself, and a proposer that
- * finds no low-latency link does not collect votes.
+ * proposer's rounds. Without the limit, the failures could go on forever. Each end of a link measures the latency
+ * itself, so the proposer may find no low-latency link although this validator does. Such a proposer never collects.
  */
 const UNCOLLECTED_MAX = 3;
 /**
@@ -72,8 +72,8 @@ export const hasLostCollector = (context: StepContext): boolean =>
  */
 export function voteToAll(context: StepContext): void {
   const { current } = context.state;
-  // P23: this fallback runs at most once per round. Otherwise a proposer could trigger any number of broadcasts by
-  // connecting and disconnecting repeatedly.
+  // P23: this fallback runs at most once per round. Otherwise a proposer could disconnect and reconnect repeatedly, and
+  // make this validator broadcast its votes each time.
   if (current.decision !== null || current.phase.isUncollected) return;
   editPhase(context).isUncollected = true;
   for (const vote of current.own)
@@ -82,8 +82,8 @@ export function voteToAll(context: StepContext): void {
 }
 
 /**
- * Called when a height is decided. Records whether the proposer collected the votes in time, and gives other peers that
- * reached `UNCOLLECTED_MAX` another chance once `RETRY_MS` has passed.
+ * Records whether the proposer collected the votes in time. Any other peer that has failed `UNCOLLECTED_MAX` times as
+ * the proposer gets another chance once `RETRY_MS` has passed. Called when a height is decided.
  */
 export function judgeCollector(context: StepContext): void {
   const { current, peers } = context.state;
@@ -98,10 +98,9 @@ export function judgeCollector(context: StepContext): void {
 }
 
 /**
- * Broadcasts a certificate that this validator has built from votes, if this validator is the round's proposer and has
- * a low-latency link (`isNear`) to any other validator. One such link is enough, because the peer at its other end may
- * have low-latency links to a whole quorum. That peer then sends its votes only to this proposer, and expects the
- * certificate in return.
+ * Broadcasts a certificate that this validator has built from votes. Does so only if this validator is the round's
+ * proposer, and has a low-latency link (`isNear`) to at least one other validator. Even that one validator may depend
+ * on the certificate: if it has low-latency links to a whole quorum, it sends its votes only to the proposer.
  */
 export function sendCertificate(context: StepContext, certificate: Certificate): void {
   const { state, table } = context;
@@ -124,8 +123,8 @@ const collectorOf = ({ state, table }: StepContext, { received }: RoundState): P
  *   `UNCOLLECTED_MAX` failures of the proposer to collect votes.
  * - null: to all peers.
  *
- * The result is always null unless this validator and its low-latency peers form a quorum. Without such a quorum,
- * validators at other sites would wait a round trip for each certificate.
+ * The result is always null unless this validator and its low-latency peers form a quorum. Otherwise the proposer would
+ * need votes from distant validators, which would then wait a whole round trip for each certificate.
  */
 function collectorAt({ seat, peers }: State, table: ChainConfig, proposer: Seat): PeerId | "own" | null {
   if (!mayBeCollected(table.n, table.params.roundMs)) return null;

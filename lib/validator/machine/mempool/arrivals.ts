@@ -70,15 +70,15 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
     const tx = message.txs[i] as Transaction;
     if (validateTransaction(tx, node.table.params) !== undefined) {
       const rejection = reject("oversize", "got a transaction larger than the genesis allows");
-      // P40: blame the sender only if the size limit cannot change. Otherwise the sender may have applied an amendment
-      // that raises the limit, and that this node has not reached yet.
+      // P40: blame the sender only if the size limit cannot change. If the table allows amendments, the sender may be
+      // ahead of this node, and may already have applied an amendment that raises the limit.
       if (!isAmendable(node.table.params)) out.push({ type: "blame", peer: from, rejection });
       return;
     }
     const id = txIdOf(node.table.networkId, tx);
-    // A peer that the table's `submitters` rule excludes may not name predecessors, so replace its claim with "none".
-    // But keep the marker value "unknown", which keeps a transaction out of the mempool. A peer sends that marker when
-    // it only passes on a transaction of a proposed block, which the peer may not have verified.
+    // A peer that the table's `submitters` rule excludes may not name a predecessor (a transaction that must come
+    // first), so its claim becomes "none". The exception is the marker "unknown", which keeps the transaction out of
+    // the mempool. A peer sends that marker when it only relays a proposed block's transaction, possibly unverified.
     const claimed = message.after?.[i] ?? "unknown";
     const predecessor = isAllowed || claimed === "unknown" ? claimed : "none";
     const isWanted = node.mempool.wants.byId.has(id);
@@ -122,8 +122,8 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
 
 /**
  * The maximum number of answers (transactions with a validator's key shares for sealed transactions) that this node
- * takes from one message. The limit exceeds the number of answers that a validator signs for one block, and the sender
- * resends the remaining answers later.
+ * takes from one message. All of a validator's answers for one block fit within the limit. If a message has more
+ * answers, this node ignores the excess, and the sender resends those answers later.
  */
 const ANSWERS_PER_MESSAGE_MAX = 128;
 
@@ -132,8 +132,8 @@ function verifyAnswers({ node, out }: Context, from: PeerId, answers: readonly C
   const ids = answers.map(({ id }) => id);
   const txs = answers.map(({ tx }) => tx);
   const signers = answers.map(({ signer }) => signer);
-  // P38: answers (the validators' decryption shares) have a higher lookup limit, so they are accepted even if the
-  // sender's other transactions have used up the normal limit.
+  // P38: for answers (the validators' decryption shares), the limit on a peer's store lookups is doubled. Answers are
+  // thus accepted even if the peer's other transactions have used up the normal limit.
   if (!mayLookUp(node, from, loadOf(ids, txs), 2 * LOOK_UPS_PER_PEER_MAX)) return;
   const purpose = { type: "deliver", from, txs, after: [], signers, pendingAt, tip: node.core.tip.height } as const;
   out.push({ type: "verifyAnswers", delivery: { ids, purpose }, checks: answers.map(({ check }) => check) });
@@ -148,8 +148,8 @@ export function onAnswersVerified(context: Context, { ids, purpose }: Delivery, 
 }
 
 /**
- * A peer that may not submit transactions can still send a validator set change, which waits in `peer.change` while its
- * signatures are checked. This function passes each change whose check has finished to {@link onTransactions} again.
+ * Passes each waiting validator set change to {@link onTransactions} again, once its signatures have been checked. A
+ * change waits in `peer.change` during that check if it came from a peer that may not submit ordinary transactions.
  */
 export function deliverChanges(context: Context): void {
   for (const [from, peer] of context.node.peers) {
@@ -176,7 +176,7 @@ function endsRequest({ pool, mempool }: NodeState, from: PeerId, id: TxId): bool
 
 /**
  * Adds a peer's transactions to the mempool, after the store has reported which of them are already finalized.
- * @param ids the IDs of `txs`, followed by the IDs of the earlier transactions that `txs` depend on
+ * @param ids the IDs of `txs`, followed by the IDs of their predecessors (the transactions that must come before them)
  */
 export function onDelivered(
   context: Context,
@@ -190,8 +190,8 @@ export function onDelivered(
   const added: TxId[] = [];
   const orphans: TxId[] = [];
   let isFull = false;
-  // The deduplication window may have moved during the lookup. If it has moved too far, a transaction that the lookup
-  // did not find may still be final.
+  // The lookup finds only final transactions within the deduplication window, which may have moved meanwhile. If the
+  // window has moved too far, a transaction may be final even though the lookup did not find it.
   const isTooOld = isStale(node, pendingAt) || !hasWindow(node);
   // If the table's `submitters` rule excludes this peer, `txs` can only be validator set changes. The loop below checks
   // again that each change is new, because the same change with another salt (and so another ID) may have entered the
@@ -216,10 +216,9 @@ export function onDelivered(
     // reserves a namespace for the validators.
     if (isReserved(node.table.params, tx)) continue;
     // A transaction is "held" (buffered) while it waits for its predecessor, the transaction that must come before it.
-    // If the predecessor is already final, the held transaction is an orphan, and may still have to follow an even
-    // earlier transaction. Request a new orphan again at once, because the response names its current predecessor. If
-    // the peer names the same final predecessor again, the peer is behind, so repeat the request only after the next
-    // block.
+    // If the predecessor is already final, the held transaction is an orphan, and may have to follow an even earlier
+    // transaction. To find out, request the orphan again at once: the response names its current predecessor. But if
+    // the peer has named the same final predecessor twice, the peer is behind, so ask again only after the next block.
     const isNewOrphan = isAfterFinal && awaitedBy(node.mempool.early, from, id) !== predecessor;
     const outcome = offer(node.pool, node.mempool.early, from, lane, arrival);
     if (outcome === "held" && isNewOrphan) orphans.push(id);
@@ -262,12 +261,12 @@ export function releaseEarly(context: Context): void {
 const GAP_RATE = { burst: 16, perSecond: 4 } as const;
 
 /**
- * Requests from a peer the transactions that keep its buffered transactions out of the mempool. A buffered transaction
- * waits until the same peer has delivered its predecessor, the transaction that must come before it. A predecessor that
- * the mempool has only from other peers is called a gap, and must be requested from this peer too.
+ * Asks a peer for its gaps: the transactions that this peer must still deliver, although the mempool has them from
+ * other peers. A peer's transaction stays buffered until the same peer has delivered its predecessor, the transaction
+ * that must come before it. A copy of the predecessor from another peer does not count.
  *
- * Sends no request if every buffered transaction is already in the mempool or in a proposed block, because they can
- * then all become final without the gaps.
+ * Sends no request if every buffered transaction is already in the mempool or in a proposed block. Those transactions
+ * can become final without the gaps.
  */
 function requestGaps(context: Context, from: PeerId): void {
   const { pool, peers } = context.node;
@@ -281,25 +280,27 @@ function requestGaps(context: Context, from: PeerId): void {
 }
 
 /**
- * Requests the orphans again, after a block has become final. An orphan is a buffered transaction whose predecessor
- * (the transaction that must come before it) is now final. The node already has the orphan, but needs the response to
- * learn whether the orphan must still wait for an even earlier transaction.
+ * Requests the orphans from their senders again, after a block has become final. An orphan is a buffered transaction
+ * whose predecessor (the transaction that must come before it) is now final. The orphan may still have to wait for an
+ * even earlier transaction, and the sender's response names that transaction.
  */
 export function requestOrphans(context: Context): void {
   for (const [from, ids] of takeOrphans(context.node.mempool.early)) requestAgain(context, from, ids);
 }
 
 /**
- * Requests from a peer transactions that this node already has, because the response tells the node their order. Drops
- * the IDs that do not fit into one message, which happens only with a faulty peer. An honest peer causes few requests:
- * for each queue of its mempool, at most one buffered transaction waits for a transaction that is already final.
+ * Asks a peer to send transactions that this node already has, because the response tells the node their order.
+ *
+ * IDs that do not fit into one message are dropped. Only a faulty peer causes that many IDs. With an honest peer, at
+ * most one buffered transaction per queue of the peer's mempool waits for a transaction that is already final.
  */
 function requestAgain(context: Context, from: PeerId, ids: readonly TxId[]): void {
   if (ids.length > 0) sendTo(context, [from], { type: "want", ids: ids.slice(0, IDS_PER_MESSAGE_MAX) });
 }
 
 /**
- * Stops requesting a peer's transactions that have entered the mempool, and schedules their forwarding if needed.
+ * Handles a peer's transactions that have just entered the mempool: stops requesting them, and schedules their
+ * forwarding if needed.
  * @param unspread the subset of `ids` that the peer has not sent to every validator
  */
 function onPooled(context: Context, from: PeerId, ids: readonly TxId[], unspread: readonly TxId[]): void {
@@ -316,13 +317,14 @@ export function onAnnounce(context: Context, from: PeerId, ids: readonly TxId[])
   const { node, out } = context;
   if (!mayDeliver(node, node.peers.get(from)) || !hasWindow(node)) return;
   const announced = new Set(ids);
-  // This peer's buffered transactions may wait for announced ones that the mempool has only from other peers (gaps).
-  // Request those from this peer again, because an earlier request, or its response, may have been lost.
+  // A buffered transaction may be waiting for this peer to deliver one of the announced transactions. Request such a
+  // transaction even if the mempool has it from another peer (a gap). An earlier request for it, or the response, may
+  // have been lost.
   for (const id of announced) noteGap(node.pool, node.mempool.early, from, id);
   requestGaps(context, from);
   // A buffered transaction waits for its predecessor, the transaction that must come before it. If the peer no longer
-  // announces that predecessor, it may be final or expired at the peer, and will then never arrive. So request the
-  // buffered transaction again: the response names its current predecessor.
+  // announces the predecessor, the predecessor may be final or expired at the peer, and will then never arrive. So
+  // request the buffered transaction again: the response names its current predecessor.
   const isOrphan = (id: TxId): boolean => {
     const awaited = awaitedBy(node.mempool.early, from, id);
     return awaited !== null && !announced.has(awaited) && !isHeld(node.mempool.early, from, awaited);

@@ -20,8 +20,8 @@ export function repeatApproval(context: Context, { id, approvals }: OpenChange, 
 
 /**
  * Submits the change if it has enough approvals, and returns its transaction ID; otherwise returns null. A change needs
- * q approvals, of which at least 2q − n must be manual (`vouched`) rather than automatic. 2q − n is the smallest number
- * of validators that could fork the chain.
+ * q approvals. At least 2q − n of them must be manual (`vouched`) rather than automatic. That threshold equals the
+ * smallest number of faulty validators that could fork the chain.
  */
 export function submitIfApproved(context: Context, open: OpenChange, saltBytes?: number): TxId | null {
   const { table } = context.node;

@@ -135,10 +135,11 @@ export function obstacleOf(context: Pick<Context, "node" | "features">, motion: 
 }
 
 /**
- * Submits the approved change if it is this validator's turn to submit, that is, if the tip's height mod n equals its
- * seat. The validators take turns so that the log normally gets only one copy of the change. Every seat gets a turn,
- * not only the seats that claim to support the motion, because a faulty validator can lie about its support. If the
- * change became final without taking effect, it is submitted again.
+ * Submits the approved change if it is this validator's turn, which is when the tip's height mod n equals its seat. If
+ * the change became final without taking effect, it is submitted again.
+ *
+ * The validators take turns so that the log normally gets only one copy of the change. Even seats that do not claim to
+ * support the motion get a turn, because a faulty validator can lie about its support.
  */
 function submitInTurn(context: Context, open: MotionChange): void {
   const { node } = context;
@@ -155,7 +156,8 @@ function submitInTurn(context: Context, open: MotionChange): void {
 
 /**
  * The length of the salt in a motion's transaction. The salt gives each submission of the change a new transaction ID.
- * A change takes effect only as the first transaction of a block. A proposer that opposes the motion can therefore put
- * it second, which uses up its ID. With 16 bytes of salt, there is always another ID.
+ * A change takes effect only as the first transaction of a block, so a proposer that opposes the motion can put the
+ * change second. Submitting the same ID again would then be refused as a duplicate. With 16 bytes of salt, there is
+ * always an unused ID.
  */
 const SALT_BYTES = 16;

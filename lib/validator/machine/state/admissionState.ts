@@ -34,8 +34,8 @@ export interface Admission {
   lookUps: number;
   /**
    * The number of store lookups that must finish before the node next writes submissions to disk. A lookup checks
-   * whether a request's transactions are already final. The write waits so that requests that arrive together can share
-   * it.
+   * whether a request's transactions are already final. Waiting for the lookups lets requests that arrive together
+   * share one write.
    */
   awaited: number;
   /**

@@ -27,8 +27,8 @@ const GAP_MS = { perTx: 5, most: 20 };
 const WRITE_RATE: TokenRate = { burst: 100, perSecond: 1_000 / GAP_MS.perTx };
 /**
  * How many tokens of `WRITE_RATE` a write costs if it includes a transaction so large that the node announces only its
- * ID. A token stands for one message. The large transaction takes three: the announcement, the peer's request, and the
- * response. The fourth message carries the write's small transactions.
+ * ID. A token stands for one message. The large transaction takes three messages: the announcement, the peer's request,
+ * and the response. One more message carries the write's small transactions.
  */
 const ANNOUNCED_COST = 4;
 /**
@@ -44,8 +44,8 @@ const SATURATED_MS = 3;
  */
 const BATCHES_PER_DELAY = 10;
 /**
- * The longest time that a submission waits for the next round, as a multiple of the batching delay. The wait is
- * bounded, because a stalled table must still accept submissions.
+ * The longest time that a submission waits for the next round, as a multiple of the batching delay (gatherTime.ts). On
+ * a stalled table the next round may not come, and the node must still accept submissions.
  */
 const WRITE_DELAYS_MAX = 4;
 /**

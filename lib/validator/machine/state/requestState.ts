@@ -29,9 +29,9 @@ export interface Requests {
   isPromising: boolean;
   /**
    * The limit on how far ahead a revival may restart the table. A height has only a finite number of rounds, so this
-   * validator refuses a plan that skips too many. The one value sets two limits: on the plan's round number within its
-   * era (a range of round numbers), and on the number of eras that the plan jumps ahead. Each revival request from the
-   * operator raises the value (requests/reviving.ts).
+   * validator refuses a plan that skips too many. Rounds are grouped into ranges called eras. This value limits both
+   * the plan's round number within its era, and the number of eras that the plan jumps ahead. Each revival request from
+   * the operator raises the value (requests/reviving.ts).
    */
   reach: number;
   /** The wall-clock time at which each request ends, by {@link requestIdOf}. */
@@ -167,9 +167,9 @@ export function isNewApproval({ approvals }: OpenChange, { seat, vouched }: Omit
 }
 
 /**
- * Returns the scope of a vouch (the seat that the newcomer may take) after a validator set change. A vouch to replace a
- * validator gets that validator's new seat number. Returns null if that validator has left, or if the vouch was for an
- * additional seat and the number of seats has changed.
+ * Returns the scope of a vouch (the seat that the newcomer may take) after a validator set change.
+ * - If the vouch is for replacing a validator, returns that validator's new seat number, or null if it has left.
+ * - If the vouch is for an additional seat, returns null if the number of seats has changed.
  */
 export function scopeAfter(
   scope: VouchScope,

@@ -23,8 +23,8 @@ export const BACKGROUND_DELAY_MS = 2_000;
 /** The delay before backfill asks again for blocks that no peer had. */
 const RETRY_MS = 30_000;
 /**
- * The intended size of a response. The value leaves room for blocks that are larger than expected, because backfill
- * cannot use a response that was cut short.
+ * The intended size of a peer's response to a backfill request. It is half of the size limit, to leave room for blocks
+ * that are larger than expected. Backfill cannot use a response that the limit has cut short.
  */
 const RESPONSE_BYTES = RANGE_BYTES / 2;
 
@@ -53,8 +53,8 @@ export function onMissingRead(context: Context, { read, missing }: HistoryResult
     backfill.lackedByAllSinceMs = null;
     trace(context, { type: "missing", blocks: sizeOf(missing) });
   }
-  // Some skipped blocks are no longer missing, so make pruning run again. The first block that pruning keeps must be
-  // stored with its body, so pruning may have been waiting for these blocks.
+  // If fewer blocks are missing than before, make pruning run again. Pruning may have been waiting for these blocks,
+  // because the oldest block that it keeps must be stored with its body.
   if (sizeOf(missing) < sizeOf(backfill.missing)) context.node.joining.pruneAtSize = 0;
   backfill.missing = missing;
   backfill.isStale = false;
@@ -130,8 +130,8 @@ export function onBackfilled(context: Context, job: Job, got: number | null): vo
     const wanted = task.until - task.from;
     const fitting = Math.ceil(RESPONSE_BYTES / Math.max(1, blockBytes));
     if (got >= Math.min(wanted, fitting)) backfill.count = Math.min(RANGE_BLOCKS_MAX, 2 * backfill.count, fitting);
-    // The response lacks only its last few blocks. A response must end with a certificate, and the peer may have none
-    // for those blocks. So request `beyond` extra blocks next time, to let the response end at a later certificate.
+    // Only the last few of the requested blocks did not arrive. The peer may have no certificate for them, and a
+    // response must end with a certificate. So request `beyond` extra blocks next time, to reach a later certificate.
     else if (backfill.beyond === 0 && wanted - got < PROOF_BLOCKS_MAX) backfill.beyond = PROOF_BLOCKS_MAX;
     // The response was cut short for another reason, so request fewer blocks next time.
     else if (got > 0) backfill.count = got;
@@ -154,15 +154,15 @@ export function onBackfilled(context: Context, job: Job, got: number | null): vo
 const TIMEOUT_MS = 60_000;
 /**
  * How long to wait before the missing blocks count as lost, if some peer has not responded at all. The wait is longer
- * than `TIMEOUT_MS` and spans several attempts, so that a slow peer can still deliver the blocks. It is finite, because
- * the silent peer may be a faulty validator, or anyone who has connected as an observer.
+ * than `TIMEOUT_MS` and spans several attempts, so that a slow peer can still deliver the blocks. The wait must end,
+ * because a faulty validator, or anyone who connects as an observer, could refuse to respond forever.
  */
 const MUTE_TIMEOUT_MS = 300_000;
 
 /**
  * P22: decides whether the blocks that backfill cannot get are lost. If they are, the node reports the loss, and may
- * prune its history so that it begins after them. Runs when no peer could serve either the newest or the oldest of the
- * missing blocks.
+ * prune its history to begin after the lost blocks. Runs when the peers have served neither the newest nor the oldest
+ * of the missing blocks.
  */
 function onMissingUnserved(context: Context, { awaited }: Job): void {
   const { history, joining, table, core } = context.node;

@@ -83,9 +83,10 @@ function awaitsTransactions({ node: { core, sync, blocks, mempool }, now }: Cont
 }
 
 /**
- * P42: makes sync request the decided block from the signers of its certificate, if this validator still lacks the
- * block and the block may have removed it from the validator set. Peers that have finalized such a block treat the
- * validator as a former one, and serve it the block only through sync (`wantRange`).
+ * P42: makes sync request the decided block from the signers of its certificate. Applies only if this validator still
+ * lacks the block, and the block may remove this validator from the validator set. Peers that have finalized the
+ * removal treat this validator as a former one, and serve it the block only through sync (`wantRange`).
+ *
  * Call this function whenever the node repeats a request for the block or its transactions.
  */
 export function syncLastBlock({ core, table, peers, sync, blocks }: NodeState): void {
@@ -129,8 +130,8 @@ export function onRange(context: Context, peer: PeerId, range: Range | Outline):
 
 /**
  * Validates a downloaded range of blocks: headers, bodies and the Merkle root of the transaction log (P22). Then asks
- * the runtime to verify the last block's certificate, and to check that none of the range's transactions was finalized
- * earlier within its window (P20).
+ * the runtime to verify the last block's certificate, and to look up the range's transactions in the store. None of
+ * them may repeat an earlier transaction within the deduplication window (P20).
  */
 function begin(context: Context, peer: PeerId, range: Range | Outline): void {
   const { node, out } = context;
@@ -203,17 +204,19 @@ function open({ node }: Context, range: Range | Outline): Opened | Rejection {
 }
 
 /**
- * Validates the skipped part of a fast-sync response (`outline`). The response has the header and body of its last
- * block, but only the transaction IDs of the earlier blocks. Returns those IDs and a placeholder for the last block's
- * parent, which was not downloaded but is needed to validate that block. The placeholder is derived from the last
- * block's header. This is safe because the node later verifies that header against a finality certificate.
+ * Validates the skipped part of an outline. An outline has the header and body of its last block, but only the
+ * transaction IDs of the earlier blocks.
+ *
+ * Returns those IDs, and a placeholder for the last block's parent. Validating the last block requires its parent,
+ * which was not downloaded, so the placeholder is derived from the last block's header. That is safe, because the node
+ * later verifies the header against a finality certificate.
  */
 function skip(
   { core: { tip }, sync: { landmark } }: NodeState,
   { from, skipped, last: { header } }: Outline,
 ): (Pick<Opened, "skipped"> & { tip: Tip }) | Rejection {
-  // P34: a fast-sync response (outline) must not skip the block of the trusted checkpoint (`landmark`). Otherwise
-  // former validators could leave out the change that replaced them.
+  // P34: an outline must not skip the trusted checkpoint (at height `landmark`), because this node must compare that
+  // block's ID with the trusted ID. Otherwise former validators could serve a chain in which they were never replaced.
   if (from <= landmark && landmark < header.height)
     return reject("wrong-chain", `got an outline that skips the checkpoint at height ${landmark}`);
   const error = validateLogPart(skipped, from, header.height);
@@ -232,9 +235,11 @@ const idsIn = ({ skipped, blocks }: Content): TxId[] => [
 
 /**
  * P20: returns, for each ID of {@link idsIn}, the log position at which its deduplication window starts. A window is
- * normally measured back from the first transaction of the ID's block. Where a skipped block begins is only the peer's
- * unverified claim, so for an ID in such a block the window is measured back from the ID itself. That window never
- * starts earlier than the true one, so it finds no false duplicate, and a valid chain is never rejected.
+ * normally measured back from the first transaction of the ID's block.
+ *
+ * For an ID in a skipped block, the window is measured back from the ID itself, because this node cannot verify where
+ * the block begins. Such a window never starts earlier than the true window, so it finds no false duplicate, and a
+ * valid chain is never rejected.
  */
 function windowStarts({ table: { params } }: NodeState, { skipped, blocks }: Content): number[] {
   const startOf = ({ header }: Assembled): number => header.logSize - header.txCount;
@@ -292,8 +297,8 @@ export function onRangeLookedUp(
 ): void {
   const applying = applyingNow(context.node, about);
   if (applying === null) return;
-  // Consensus may have finalized some blocks of this range while the store query ran, so the query may find their
-  // transactions. Treat a transaction as a duplicate only if the query found it in a block before this range.
+  // Treat a transaction as a duplicate only if the store lookup found it in a block before this range. Consensus may
+  // have finalized some of the range's own blocks meanwhile, and the lookup then finds those transactions too.
   const starts = windowStarts(context.node, applying);
   const at = places.findIndex(
     (place, i) => place !== null && place.height < about.from && place.index >= (starts[i] ?? 0),
@@ -322,8 +327,9 @@ function finish(context: Context, applying: Applying): void {
     certificate?.blockId === blocks[i]?.blockId ? certificate : null,
   );
   const last = present(certificates.at(-1), "the certificate of a verified range");
-  // P43: the range belongs to a branch that the validators abandoned when they revived the table. Stop syncing from the
-  // peer, but do not report it as faulty: the peer needs the connection to learn that its branch was abandoned.
+  // P43: if the validators abandoned this range's branch when they revived the table, stop syncing from the peer. Do
+  // not report the peer as faulty, because that would close the link. The peer needs the link to learn that its branch
+  // was abandoned.
   if (isGivenUp(node.core, last)) {
     ban(node.sync, peer);
     return pumpSync(context);

@@ -30,9 +30,9 @@ export const firstAnswerable = (tip: Height): Height => Math.max(1, tip + 1 - AN
  * True if the table, now at height `head`, may still need this validator's answers (key shares for envelopes). The
  * validator should then not skip ahead to a recent block, because it could never answer the blocks that it skips.
  *
- * The validator may have voted up to `UNSTORED_MAX` heights beyond its stored tip. If blocks of those heights can still
- * be answered, this validator may be one of the f + 1 honest validators whose shares are needed to decrypt their
- * envelopes.
+ * Decrypting a block's envelopes takes the shares of f + 1 validators, and the quorum that finalized the block may
+ * include only f + 1 honest validators. This validator may be one of them for blocks up to `UNSTORED_MAX` heights
+ * beyond its stored tip, because it may have voted that far.
  */
 export function mayOweAnswers(node: NodeState, head: Height): boolean {
   const tip = node.core.tip.height;
