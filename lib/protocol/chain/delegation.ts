@@ -1,6 +1,7 @@
 /**
  * Leader election: which validator is a round's committer (P4), and which proposer the committer's random value selects
- * (P6). `whitepaper` is the rule as printed in the paper, which never selects the last seat.
+ * (P6). The parameter `delegation` chooses between two rules, `fair` and `whitepaper`. The `whitepaper` rule follows
+ * the paper as printed, and never selects the last seat.
  */
 
 import { unreachable } from "@/lib/base/assert";
@@ -11,8 +12,8 @@ import type { ChainConfig } from "./genesis";
 import type { Height, Round, Seat } from "./ids";
 
 /**
- * P4: the committer of a round. Under the `fair` rule the committer rotates with the height as well as the round, so
- * that one absent validator does not fail the first round of every height.
+ * P4: the committer of a round. Under the `fair` rule the committer rotates with the height as well as the round.
+ * Otherwise one validator would lead the first round of every height, and all those rounds would fail in its absence.
  */
 export function committerOf({ params, n }: Pick<ChainConfig, "params" | "n">, height: Height, round: Round): Seat {
   switch (params.delegation) {

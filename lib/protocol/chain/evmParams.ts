@@ -70,8 +70,8 @@ export interface EvmRules {
   /** The chain ID. If it is 0, the chain ID is derived from the network ID (E1). */
   readonly chainId: number;
   /**
-   * The execution budget per second, in "work". One unit is about the CPU time of one gas of the slowest ordinary code
-   * (E11).
+   * The execution budget per second, in units of "work" (E11). One unit is about the CPU time that the slowest ordinary
+   * contract code takes per unit of gas.
    */
   readonly workPerSecond: number;
   /**
@@ -200,7 +200,8 @@ function validateL1(evm: EvmParams, l1: L1Params, maxTxBytes: number): string | 
 
 /**
  * Checks the parameters of an Ethereum chain that continues another table's chain. The chain ID may have 32 bits
- * instead of the usual 31, because the old chain may have begun without `evm.rules`, and such chains have 32-bit IDs.
+ * instead of the usual 31, so that the old chain's ID can be kept: a chain that began without `evm.rules` has a 32-bit
+ * ID.
  */
 function validateCarried({ accounts, rules }: EvmParams, { height, blockNumber }: CarriedFrom): string | undefined {
   if (rules === undefined || rules.alloc !== undefined || accounts.length > 0)

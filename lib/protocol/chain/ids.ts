@@ -1,5 +1,5 @@
 /**
- * Types of heights, rounds, seats, ids and keys. Heights, rounds and seats count from 0 everywhere, also on the page.
+ * Types of heights, rounds, seats, ids and keys. Heights, rounds and seats count from 0 everywhere, also in the web UI.
  */
 import type { Brand } from "@/lib/base/brand";
 import { type Bytes, concatBytes } from "@/lib/base/bytes";

@@ -1,7 +1,8 @@
 /**
- * Why a message or value was refused. The action `ignore` means that an honest peer could have sent it too, for example
- * because it is late, a duplicate or not meant for this node. The action `reject` means a provable fault of the sender
- * or signer, for which the node closes its link to the peer (lib/network/links).
+ * Why a message or value was refused. There are two actions:
+ * - `ignore`: an honest peer could have sent the message too. For example, it is late, a duplicate or not meant for
+ *   this node.
+ * - `reject`: the sender or signer is provably at fault, so the node closes its link to the peer (lib/network/links).
  */
 export interface Rejection {
   readonly code: RejectionCode;

@@ -37,8 +37,8 @@ export interface SeenOfRound {
 }
 
 /**
- * The maximum size of the `nullified` bitmap. With one bit per round, it limits a height to 8,192 rounds (in each era,
- * see era.ts). That many rounds take more than a day with every timing preset (P14, P23).
+ * The maximum size of the `nullified` bitmap. The bitmap has one bit per round, so a height is limited to 8,192 rounds
+ * in each era (era.ts). Even with the fastest timing preset, that many rounds take more than a day (P14, P23).
  */
 export const NULLIFIED_BYTES_MAX = 1024;
 export const ROUNDS_MAX = 8 * NULLIFIED_BYTES_MAX;

@@ -5,8 +5,8 @@
 import type { ChainConfig } from "./genesis";
 
 /**
- * Each validator receives an update (a Status or a forwarded certificate) from only this many other validators. At a
- * table with at most `NOTIFIERS + 1` seats, that is all the others.
+ * The number of validators from which each validator receives an update (a Status or a forwarded certificate). At a
+ * table with at most `NOTIFIERS + 1` seats, every validator sends its updates to all the others.
  */
 export const NOTIFIERS = 4;
 
@@ -14,8 +14,8 @@ export const NOTIFIERS = 4;
 export const isLarge = (seats: number): boolean => seats > NOTIFIERS + 1;
 
 /**
- * The fewest seats for vote collection (P35), in which validators send their votes only to the proposer, and the
- * proposer broadcasts the certificate. With three validators, collection would save no messages.
+ * The minimum table size for vote collection (P35). With vote collection, validators send their votes only to the
+ * proposer, and the proposer broadcasts the certificate. With three validators, that would save no messages.
  */
 const SEATS_MIN = 4;
 /**

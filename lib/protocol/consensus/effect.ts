@@ -46,8 +46,8 @@ export type Effect =
   | { readonly type: "serveDecision"; readonly peer: PeerId; readonly height: Height }
   | { readonly type: "evidence"; readonly evidence: Evidence }
   /**
-   * P17: store the vote floor, the height below which this seat never votes again. This ends a recovery from lost
-   * votes, so also clear the record that the `forgot` effect has stored.
+   * P17: store the vote floor, the height below which this seat never votes again. Also clear the record that votes may
+   * be lost (see `forgot`), because raising the floor ends the recovery from that loss.
    */
   | { readonly type: "raiseFloor"; readonly voteFloor: Height }
   /** P17: record in the store that this validator may have lost its votes. `raiseFloor` clears that record. */
@@ -70,7 +70,7 @@ export type Effect =
 /**
  * P16: sign the vote and write it to its slot, the store's only record for that height, round and kind of vote. Write
  * the certificates and blocks that justify the vote in the same database transaction. Then respond with `stored` and
- * the message that the slot holds.
+ * the slot's content, which may differ from `vote` if another process has signed for this seat.
  */
 export interface Persist {
   readonly type: "persist";

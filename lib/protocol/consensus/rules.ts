@@ -74,7 +74,8 @@ export function settle(context: StepContext): void {
 
 /**
  * Fires the first rule whose condition holds, and returns false if there is none. A rule that returns true has changed
- * the context. The rules are called by name, because the compiler cannot inline calls through a list of functions.
+ * the context. The calls are written out so that the compiler can inline them, which a loop over a list of rules would
+ * prevent.
  */
 function fireOne(context: StepContext): boolean {
   if (decide(context) || enterRoundAgreedByRevival(context)) return true;
@@ -161,8 +162,8 @@ function voteForFinality(context: StepContext, seat: Seat, { attestCertificate, 
 }
 
 /**
- * P12: a finality certificate of any round decides the height. The runtime stores the block once it has the
- * transactions.
+ * P12: a finality certificate of any round decides the height. Once all of the block's transactions have arrived, this
+ * rule asks the runtime to store the block.
  */
 function decide(context: StepContext): boolean {
   const { current } = context.state;
@@ -174,8 +175,8 @@ function decide(context: StepContext): boolean {
   }
   const { certificate, decideEmitted } = current.decision;
   const verdict = current.blocks.get(certificate.blockId)?.verdict;
-  // A final block can fail validation in only one way: if the chain has forked at a lower height, the block does not
-  // build on our tip. This node then does not store the block, and waits for a peer to prove the fork with certificates
+  // A final block can fail validation in only one way: it does not build on our tip, because the chain has forked at a
+  // lower height. This node then does not store the block, and waits for a peer to prove the fork with certificates
   // (P24).
   const isForked = typeof verdict === "object" && verdict.code === "wrong-parent";
   assert(isForked || typeof verdict !== "object", "a block that a quorum made final is valid here");
@@ -211,7 +212,7 @@ function reasonOf(context: StepContext): NullifyReason {
 
 /**
  * P11: enters the highest round that the known certificates allow. If the current round has an attest certificate but
- * no decision, starts the grace period (a wait for the finality votes), and enters the next round when the wait ends.
+ * no decision, first waits for the finality votes (the grace period), and then enters the next round.
  */
 function enterByCertificate(context: StepContext): boolean {
   const { current } = context.state;
@@ -231,8 +232,8 @@ function enterByCertificate(context: StepContext): boolean {
   const here = currentRound(context).attestCertificate;
   if (here === null) return false;
   // The round has an attest certificate, but no decision. If no validator has voted to nullify, the finality votes are
-  // probably just delayed by transaction traffic, so this validator waits for both the grace period and the deadline.
-  // After any nullify vote, it leaves the round as soon as either has passed.
+  // probably just delayed by transaction traffic, so this validator stays until both the grace period and the deadline
+  // have passed. If any validator has voted to nullify, this validator leaves the round at the earlier of those times.
   const isInDoubt =
     currentRound(context).mine.resolved === "nullify" || votesOf(currentRound(context), "nullify").length > 0;
   const isOver = isInDoubt ? phase.graceOver || phase.deadlinePassed : phase.graceOver && phase.deadlinePassed;
@@ -244,8 +245,8 @@ function enterByCertificate(context: StepContext): boolean {
 }
 
 /**
- * P14: when idle mode ends, enters the same round again to restart its clock. Otherwise the time spent waiting in idle
- * mode could get the round nullified.
+ * P14: when idle mode ends, enters the same round again to restart its clock. Otherwise the idle wait would count
+ * against the round's deadline, and the round could be nullified.
  */
 function restartRoundAfterIdle(context: StepContext): boolean {
   const { current, idleFrom } = context.state;
@@ -371,7 +372,10 @@ export function persistProposal(context: StepContext, seat: Seat, blockId: Block
   persist(context, { type: "propose", height, round, seat, blockId, carriedFrom }, [blockId]);
 }
 
-/** P16: asks the runtime to store a vote or proposal, with all certificates up to its round that are not yet stored. */
+/**
+ * P16: asks the runtime to store a vote or proposal. The same write stores the certificates of that round and of
+ * earlier rounds, unless they are already stored.
+ */
 function persist(context: StepContext, vote: Unsigned<SlotMessage>, blocks: readonly BlockId[]): void {
   const { current } = context.state;
   const basis: Certificate[] = [];

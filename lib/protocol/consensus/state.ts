@@ -52,13 +52,13 @@ export interface State {
    */
   readonly revival?: Revival | undefined;
   /**
-   * P17: true if `seat` is null only because this validator has lost its stored votes, and the table has too few
-   * validators for this one to recover.
+   * P17: true if this validator has become an observer (`seat` is null) only because it has lost its stored votes. That
+   * happens at a table with too few validators for a recovery.
    */
   readonly hasLostSeat?: boolean | undefined;
   /**
-   * P16: true if another process has signed for this seat. This validator has then stopped voting, and its Status tells
-   * the peers not to wait for its votes (P44).
+   * P16: true if another process has signed for this seat. In that case this validator no longer votes, and its Status
+   * tells the peers not to wait for its votes (P44).
    */
   readonly hasSecondSigner?: boolean | undefined;
 }
@@ -68,9 +68,9 @@ export interface BySeat {
   /** P44: the silent validators, which did not vote in a round that timed out and have not been heard from since. */
   readonly silent: readonly SilentMark[];
   /**
-   * P44: a validator can stop counting as silent while it is still many blocks behind. For each seat, this map holds
-   * the time at which that last happened, in ticks (a tick is half of `roundMs`). For a few ticks afterwards, the
-   * validator is not marked as silent again, so that it can catch up.
+   * P44: for each seat, when its silent mark was last cleared although the validator was still many blocks behind. The
+   * time is in ticks (a tick is half of `roundMs`). For a few ticks afterwards, the validator is not marked as silent
+   * again, so that it can catch up.
    */
   readonly returned?: ReadonlyMap<Seat, number> | undefined;
   /** P14: how long each proposer's recent blocks have taken from the proposal to the decision. */
@@ -232,16 +232,16 @@ export interface PeerState {
   /** When `uncollected` last changed, on the monotonic clock. */
   readonly uncollectedMs: number;
   /**
-   * When this validator responded to the peer's recent Status messages, newest last. `behind` is for messages of a
-   * lower height, and `level` is for messages of the current height.
+   * The times of this validator's recent responses to the peer's Status messages, newest last. `behind` is for a Status
+   * that reports a lower height, and `level` is for a Status that reports the current height.
    */
   readonly answeredAtMs: Readonly<Record<"behind" | "level", readonly number[]>>;
 }
 
 /**
- * P13: the maximum number of a peer's Status messages per second to which this node responds with the messages that the
- * peer lacks. Beyond the limit, the peer gets at most the round's commitment. Status messages of a lower height and
- * those of the current height are counted separately (see `answeredAtMs`).
+ * P13: the rate limit on responses to one peer's Status messages. A response has the messages that the peer lacks.
+ * Beyond the limit, the peer gets at most the round's commitment. The limit applies separately to Status messages that
+ * report a lower height and to those that report the current height (see `answeredAtMs`).
  */
 export const STATUS_RESPONSES_PER_SECOND_MAX = 2;
 /** P23: votes are tallied up to this many rounds ahead, which bounds the memory that a height takes. */
@@ -315,14 +315,14 @@ export interface SilentMark {
   readonly height: Height;
   readonly markedMs: number;
   /**
-   * When this node last sent a Status to the silent validator. A validator that stays silent gets a periodic Status
-   * instead of broadcasts (see `followsBySync`). Initially the same as `markedMs`.
+   * When this node last sent a Status to the silent validator; initially `markedMs`. A validator that stays silent gets
+   * a periodic Status instead of broadcasts (see `followsBySync`).
    */
   readonly toldMs: number;
   /**
-   * The heights that this node has recently completed while the validator was marked as silent, oldest first. Only the
-   * first height of each tick (half of `roundMs`) is listed. When the silent validator reports its height, the list
-   * shows how long ago this node was at that height.
+   * The heights that this node has recently completed since it made this mark, oldest first. Time is counted in ticks
+   * (half of `roundMs`), and only the first height of each tick is listed. When the silent validator reports its
+   * height, this node looks that height up to see how far the validator is behind in time.
    */
   readonly passed?: readonly { readonly tick: number; readonly height: Height }[];
 }

@@ -36,8 +36,8 @@ export interface Assembled {
 export const createAssembly = (): Assembly => ({ blocks: new Map(), missing: new Map() });
 
 /**
- * Starts assembling a block, or adds the header and transaction IDs to a block of which only the ID was known. Returns
- * the IDs of the transactions that are still missing.
+ * Starts assembling a block. If an earlier call gave only the block's ID, adds the header and the transaction IDs.
+ * Returns the IDs of the transactions that are still missing.
  */
 export function begin(
   assembly: Assembly,
@@ -72,8 +72,8 @@ export function begin(
 }
 
 /**
- * Adds a transaction to the blocks that wait for it. Of those blocks, returns the ones that are now complete or exceed
- * `bytesMax`.
+ * Adds a transaction to each block that waits for it. Returns the blocks that the transaction has completed, or that
+ * exceed `bytesMax` with it.
  */
 export function supply(
   assembly: Assembly,

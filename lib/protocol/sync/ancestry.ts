@@ -29,19 +29,20 @@ export interface Ancestry {
 
 export interface Source {
   /**
-   * The open request, if any. `from` is the first requested height, and `needed` is the height of `lowest` at the time
-   * of the request.
+   * The request that the peer has not answered yet, if any. `from` is the first requested height, and `needed` is the
+   * height of `Ancestry.lowest` at the time of the request.
    */
   request: { readonly from: Height; readonly needed: Height } | null;
   /**
    * When the peer was last asked. The peer with the earliest time is asked first. A new peer starts with the current
-   * time, so a peer gains nothing by reconnecting.
+   * time, so a peer cannot jump the queue by reconnecting.
    */
   askedAtMs: number;
   /** True if the peer's last response lacked the needed header, or never came. */
   hasFailed: boolean;
   /**
-   * The duration of the peer's last response that had the maximum number of headers; 0 before the first such response.
+   * How long the peer took to send its last full page (a response with the maximum number of headers); 0 if it has sent
+   * none.
    */
   pageMs: number;
 }
@@ -73,8 +74,8 @@ export function ancestorAt(ancestry: Ancestry | null, height: Height): BlockId |
 }
 
 /**
- * Returns a rejection if the checkpoint's chain has a different block at this height. Returns undefined if the IDs
- * match, or if the chain's ID at this height is not known.
+ * Returns a rejection if the checkpoint's ancestor at this height is not the block `blockId`. Returns undefined if the
+ * IDs match, or if the ancestor's ID is not known.
  */
 export function validateAncestry(ancestry: Ancestry | null, height: Height, blockId: BlockId): Rejection | undefined {
   const known = ancestorAt(ancestry, height);
@@ -108,8 +109,8 @@ export function extendAncestry(ancestry: Ancestry, headers: readonly Header[]): 
 
 /**
  * Returns the peer to ask for headers now, if any. The peers take turns. If a response is late, the node asks the next
- * peer too, so a faulty peer cannot stall the download. A faulty peer can only delay each request to an honest peer: by
- * about a second, or by twice the time that the honest peer needs for one response of the maximum size.
+ * peer too, so a faulty peer cannot stall the download. It can only delay each request to an honest peer. That delay is
+ * about a second, or twice the honest peer's `pageMs` (its time for a full response) if that is longer.
  * @param peers the peers that may be asked; all others are forgotten
  */
 export function nextSource(
@@ -132,7 +133,7 @@ export function nextSource(
   );
   // On a slow link, a late page of headers is probably still in transit, and a duplicate request would not help. So ask
   // another peer only if that peer is likely to be quicker. For example, a peer whose last page took 3 s is asked only
-  // after the node has waited twice as long, 6 s.
+  // once the latest request has gone unanswered for twice that time, 6 s.
   const quicker = free.filter(([, { pageMs }]) => nowMs - lastAskedMs >= 2 * pageMs);
   return quicker.sort(([, a], [, b]) => a.askedAtMs - b.askedAtMs)[0] ?? null;
 }

@@ -37,8 +37,9 @@ export interface ExecutorMessage {
 }
 
 /**
- * Opens every link, and carries the sender's signed genesis (P25). A `hello` without a genesis is called a greeting. A
- * greeting precedes the genesis on a new link, and tells the receiver that the sender may have lost its mempool (P19).
+ * Carries the sender's signed genesis (P25). A `hello` without a genesis is called a greeting, and tells the receiver
+ * that the sender may have lost its mempool (P19). Every link opens with a greeting, and the genesis follows in a
+ * second `hello`.
  */
 export type LobbyMessage = { readonly type: "hello"; readonly sealed: SignedGenesis | null };
 
@@ -49,8 +50,8 @@ export interface Level {
 }
 
 /**
- * Tells a peer to upgrade its release. A node of the previous release sends this notice to any peer whose `level`
- * message has not arrived yet. This release ignores the notice.
+ * Tells a peer to upgrade to a newer version of the software. Only nodes of the previous version send this notice, to
+ * any peer from which they have no {@link Level} message yet. The current version ignores the notice.
  */
 export interface UpgradeNotice {
   readonly type: "upgrade";
@@ -67,9 +68,9 @@ export interface TransactionsMessage {
   readonly type: "transactions";
   readonly txs: readonly Transaction[];
   /**
-   * The predecessor of each transaction in `txs` (see {@link Predecessor}). A missing list is the same as the value
-   * "unknown" for every transaction. A node of the previous release omits the list until the receiver has sent it a
-   * greeting (an empty `hello`).
+   * The predecessor of each transaction in `txs` (see {@link Predecessor}). A missing list means `"unknown"` for every
+   * transaction. A node that runs the previous software version omits the list until it has received a greeting (an
+   * empty `hello`) from the peer.
    */
   readonly after?: readonly Predecessor[];
   /**
@@ -79,18 +80,18 @@ export interface TransactionsMessage {
    */
   readonly pendingAt?: number;
   /**
-   * Set if an observer has sent this message to every validator, so that no validator forwards it. Sent only together
-   * with `after`.
+   * Set by an observer that sends this message to every validator itself. The validators then need not forward the
+   * transactions. Sent only together with `after`.
    */
   readonly toAll?: true;
 }
 
 /**
- * P19: a transaction's predecessor, which is the transaction that its origin (the node to which it was submitted)
- * accepted just before it.
- * - `none`: no predecessor is pending.
- * - `previous`: the predecessor is the previous transaction in the message.
- * - `unknown`: the sender does not know the predecessor, because it has the transaction only from a block.
+ * P19: a transaction's predecessor, which is the previous pending transaction in the sender's mempool queue (lane). The
+ * value is the predecessor's ID, or one of these strings:
+ * - `"none"`: no predecessor is pending.
+ * - `"previous"`: the predecessor is the previous transaction in the message.
+ * - `"unknown"`: the sender cannot name a predecessor, for example because it has the transaction only from a block.
  */
 export type Predecessor = TxId | "none" | "previous" | "unknown";
 
@@ -146,8 +147,8 @@ export interface Outline {
 
 /**
  * The response to `wantAnchor` (P22). It has one of three forms:
- * - If the validator set has changed at height `from` or later, `steps` has the oldest of those changes, and the
- * requester asks again.
+ * - If the validator set has changed at height `from` or later, `steps` lists the oldest of those changes. The
+ *   requester then asks again.
  * - Otherwise, `start` has the anchor: a recent final block at which the requester can start its chain.
  * - If the sender has no suitable anchor, `steps` is empty and `start` is null.
  */
@@ -160,14 +161,15 @@ export interface Anchor {
 
 export interface AnchorStart {
   /**
-   * The sender's newest final block. The anchor (`block`) lies far enough below `head` that the blocks after the
-   * anchor, up to and including `head`, hold at least `dedupWindow` transactions.
+   * The sender's newest final block. The anchor (`block`) is so far below `head` that at least `dedupWindow`
+   * transactions follow the anchor, counting those in `head`.
    */
   readonly head: CertifiedHeader;
   readonly block: RangeBlock;
   /**
-   * The right edge of the log's Merkle tree before `block`, which the receiver needs to append to the log. The tree is
-   * stored in pieces called tiles, and these are the partially filled ones, lowest tier first.
+   * The right edge of the log's Merkle tree, as it was before `block`. The receiver needs the edge to append to the
+   * log. The tree is stored in pieces called tiles, and the edge consists of the partially filled tiles, from the
+   * leaves up.
    */
   readonly edge: readonly Bytes[];
 }

@@ -1,7 +1,7 @@
 /**
- * P17: reads the boot image, which is everything that a restart needs. The records that a vote may depend on are
- * checked. A damaged record is left out and the image is marked as not `intact`, so that the validator does not vote
- * again at a height where its earlier vote may be lost.
+ * P17: reads the boot image, which is everything that a restart needs. If a record that a vote may depend on is
+ * damaged, the image omits the record and has `intact` set to false. The validator then does not vote again at any
+ * height where its earlier vote may be lost.
  */
 import type { Codec } from "@/lib/protocol/chain/codec";
 import type { Height } from "@/lib/protocol/chain/ids";
@@ -162,11 +162,11 @@ async function withBody(reader: Reader, { blockId, header, ids }: CandidateRecor
 
 /**
  * Reads two heights (see `ChainImage`):
- * - `anchor`: the newest final block that the node adopted without the blocks before it.
+ * - `anchor`: the height of the newest final block that the node adopted without the blocks before it.
  * - `unconfirmed`: the height up to which validator set changes may be forged.
  *
- * If a record is damaged, the height at which the stored history begins is used instead. That errs on the safe side,
- * because the real height cannot be higher.
+ * If either record is damaged, uses the height at which the stored history begins. The lost height cannot have been
+ * higher, so the substitute errs on the safe side.
  */
 async function readAnchorMarks(reader: Reader, kept: BootImage["kept"]) {
   const marks: { anchor?: Height; unconfirmed?: Height } = {};

@@ -101,8 +101,8 @@ export async function openDurableStore(
     fill: async (blocks, whole) => indexAgain(index, await fillBlocks(engine, blocks, whole)),
     async usage() {
       const { usedBytes, quotaBytes } = await engine.usage();
-      // Every call of `usage` but the first also allocates the disk reserve (reserve.ts), if necessary. The first call
-      // does not, because a starting validator should not wait for a large write.
+      // From the second call on, `usage` also allocates the disk reserve (reserve.ts), if necessary. The first call
+      // skips that step, because a starting validator should not wait for a large write.
       if (!wasAsked) {
         wasAsked = true;
         return { usedBytes, quotaBytes };
@@ -118,8 +118,8 @@ export async function openDurableStore(
 }
 
 /**
- * Runs `write`. If the disk is full, a write of votes and blocks frees the reserved disk space (reserve.ts) and is
- * retried. A write that contains submitted transactions fails instead.
+ * Runs `write`. If a write of votes and blocks finds the disk full, frees the reserved disk space (reserve.ts) and
+ * retries. A write that contains submitted transactions may not use the reserve, and fails on a full disk.
  */
 async function withReserve<T>(reserve: Reserve, batches: readonly WriteBatch[], write: () => Promise<T>): Promise<T> {
   const isSubmitted = batches.some(({ pool }) => pool !== undefined);
@@ -167,8 +167,8 @@ async function commit(
 }
 
 /**
- * Commits any kind of batch: first reads everything that the batches depend on, and then writes. This is the "full
- * commit". The fast path for votes (voteCommit.ts) does not read first.
+ * The "full commit": first reads everything that the batches depend on, and then writes. It works for any kind of
+ * batch, unlike the fast path for votes (voteCommit.ts), which writes without reading.
  */
 const commitFully = (
   engine: Engine,
@@ -190,8 +190,8 @@ const commitFully = (
   });
 
 /**
- * Throws if another store object has appended blocks to the same database, because this store's in-memory ID index
- * lacks the transactions of those blocks.
+ * Throws if another store object has appended blocks to the same database. This store must then append no blocks,
+ * because its in-memory ID index lacks the transactions that the other store has added.
  */
 function refuseOvertaken({ tip }: Memory, height: number): void {
   const known = tip?.header.height ?? 0;
@@ -211,8 +211,9 @@ function remember(memory: Memory, { tables, pool, logged, anchors, prunes }: Wri
 }
 
 /**
- * Looks up the batches' submitted transactions in the log, because one may have become final while it waited to be
- * written. From chain version 3 on, a final transaction must not be stored in the pool (poolWrites.ts).
+ * Looks up the batches' submitted transactions in the log of final transactions. A submission may have become final
+ * while it waited to be written, and from chain version 3 on, the stored pool must hold no final transaction
+ * (poolWrites.ts).
  */
 async function lookUpSubmitted(memory: Memory, batches: readonly WriteBatch[]): Promise<Submitted> {
   const ids = batches.flatMap(({ pool = [] }) => pool.map(({ id }) => id));
@@ -245,9 +246,9 @@ async function openPoolIndex(engine: Engine): Promise<PoolIndex> {
 }
 
 /**
- * Tries to correct a damaged pool record, and returns its entries. If the correction fails, returns undefined, and the
- * record is treated as empty and later deleted. That is safe, because no vote depends on the pool. `boot()` reports the
- * loss as `isPoolDamaged`.
+ * Tries to correct a damaged pool record, and returns its entries. Returns undefined if the correction fails. The
+ * record then counts as empty and is later deleted, which is safe because no vote depends on the pool. `boot()` reports
+ * the loss as `isPoolDamaged`.
  */
 async function rebuiltPool(engine: Engine, key: string): Promise<readonly PoolEntry[] | undefined> {
   const read = () =>
@@ -259,8 +260,8 @@ async function rebuiltPool(engine: Engine, key: string): Promise<readonly PoolEn
 }
 
 /**
- * Returns the IDs of the pool entries that are already final within the deduplication window. A transaction that became
- * final before the window may be submitted again, so such an entry is not returned and stays in the pool.
+ * Returns the IDs of the pool entries that are already final within the deduplication window. An entry that became
+ * final before the window is left out, and so stays in the pool: a transaction that old may be submitted again.
  */
 async function finalAmong(
   { index, tip, signedGenesis }: Memory,

@@ -1,7 +1,7 @@
 /**
- * Group commit: the writes that arrive during a transaction share the next transaction. A durable commit takes
- * milliseconds whatever its size, so under load many writes cost only one commit. Writes keep their order, and each
- * gets its own result.
+ * Group commit: the writes that arrive during one database transaction are committed together in the next. A durable
+ * commit takes milliseconds whatever its size, so under load many writes cost only one commit. Writes keep their order,
+ * and each gets its own result.
  */
 import { assert } from "@/lib/base/assert";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -10,8 +10,8 @@ import { StorageError } from "./store";
 /** Maximum number of queued writes. Every caller awaits its write before the next, so a longer queue is a bug. */
 const WAITING_MAX = 4_096;
 /**
- * Maximum number of writes in one transaction: enough for any burst, and few enough that the first write does not wait
- * long for the others.
+ * Maximum number of writes in one database transaction: enough for any burst, and few enough that the first write does
+ * not wait long for the others.
  */
 const GROUP_MAX = 256;
 
@@ -19,17 +19,17 @@ export type JobResult<T> = Result<T, StorageError>;
 
 export interface GroupCommit<Job, T> {
   /**
-   * Queues a job, and resolves to its result once its transaction has committed. Rejects with the job's error, or with
-   * the StorageError `lost` after `close`.
+   * Queues a job, and resolves to the job's result once its database transaction has committed. Rejects with the job's
+   * error, or with the StorageError `lost` after `close`.
    */
   submit(job: Job): Promise<T>;
   close(): void;
 }
 
 /**
- * Creates a queue that commits its jobs (writes) in groups, one transaction at a time.
- * @param commit runs a group of jobs in one transaction and returns a result for each. It rejects if the whole
- *   transaction fails.
+ * Creates a queue that commits its jobs (writes) in groups, one group at a time.
+ * @param commit runs a group of jobs in one database transaction, and returns a result for each job. It rejects if the
+ *   whole database transaction fails.
  */
 export function createGroupCommit<Job, T>(
   commit: (jobs: readonly Job[]) => Promise<readonly JobResult<T>[]>,
@@ -60,8 +60,7 @@ export function createGroupCommit<Job, T>(
     try {
       return await commit(jobs);
     } catch (error) {
-      // On a full disk, retry each job alone, so that a vote does not fail because it shared a transaction with a large
-      // write.
+      // On a full disk, retry each job alone, so that a vote does not fail just because its group has a large write.
       if (jobs.length > 1 && error instanceof StorageError && error.code === "quota") return oneByOne(jobs);
       return jobs.map(() => ({ ok: false, error }));
     }

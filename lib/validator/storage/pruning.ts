@@ -1,7 +1,7 @@
 /**
  * P22: drops old history from a durable store. Pruning runs in steps between the validator's writes, because one long
- * deletion would delay votes. Each step is one transaction that deletes records and advances the record `kept`, which
- * says where the stored history begins. So a crash between two steps leaves a consistent store.
+ * deletion would delay votes. The record `kept` says where the stored history begins. Each step deletes records and
+ * advances `kept` in one database transaction, so a crash between two steps leaves a consistent store.
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Kept, Span } from "@/lib/validator/records/blocks";
@@ -19,8 +19,8 @@ const STEP_BLOCKS_MAX = 128;
 /** A pruning step also ends once the block bodies that it drops reach this size. */
 const STEP_BYTES = 2 * 2 ** 20;
 /**
- * The number of tiers of tiles in the largest log, which has 2⁵³ entries. A tile is a stored piece of the log's Merkle
- * tree and spans 8 levels. The tiles that span the same levels form a tier.
+ * The maximum number of tiers in the log's Merkle tree. The tree is stored in pieces called tiles. A tile spans 8
+ * levels, and the tiles that span the same levels form a tier. Seven tiers cover the log's limit of 2⁵³ entries.
  */
 const TIERS = 7;
 
@@ -87,8 +87,8 @@ async function nextKept(reader: Reader, before: Kept, height: Height): Promise<K
   let kept: Kept | null = null;
   for (const { key, value } of entries) {
     const block = open("blocks", key, blockRecord, value);
-    // Skip a damaged block. The stored history cannot begin there, because the block's log position is in its
-    // unreadable header. The damaged block is pruned once the history begins at a later block.
+    // A damaged block cannot become the start of the stored history, because its log position is in its unreadable
+    // header. Try the next block. The damaged block is pruned once the history begins after it.
     if (typeof block !== "object") continue;
     const next = keptFrom(block.header);
     if (next.height > height) break;

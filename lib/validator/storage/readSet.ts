@@ -1,6 +1,7 @@
 /**
- * The read set of a database transaction: everything that its write batches depend on, read in one round trip before
- * any change. A damaged metadata record (mark) is treated as if it had its most restrictive value.
+ * The read set of a database transaction: the stored values that its write batches depend on. They are read in one
+ * round trip, before any change. If a metadata record (a "mark") is damaged, the value that allows the least is
+ * assumed.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { Height } from "@/lib/protocol/chain/ids";
@@ -43,16 +44,16 @@ export interface ReadSet {
    */
   readonly setChanges: readonly SetChange[];
   /**
-   * The changes that repair the records `promised` and `revival` if they are damaged ({@link readMends} describes
-   * both). Empty unless a batch sets `forgot`, the flag that says the store may lack some of the validator's votes.
+   * The changes that repair damaged records (see {@link readMends}). Empty unless a batch sets the flag `forgot`, which
+   * says that the store may lack some of the validator's votes.
    */
   readonly mends: readonly Change[];
 }
 
 /**
- * The value that stands in for a damaged record of the promised attempt. The founders may need several attempts to
- * agree on a genesis. The promised attempt is the highest one that this validator has acknowledged, and the store
- * refuses the genesis of any lower attempt. This value is above every real attempt, so every genesis is refused.
+ * The attempt number that is assumed if the record `promised` is damaged. The founders may need several attempts to
+ * agree on a genesis. `promised` holds the highest attempt that this validator has acknowledged, and the store refuses
+ * the genesis of any lower attempt. The assumed number is above every real attempt, so every genesis is refused.
  */
 const DAMAGED_PROMISE = Number.MAX_SAFE_INTEGER - 1;
 
@@ -75,9 +76,9 @@ export async function readPromise(reader: Reader): Promise<number | "damaged"> {
 }
 
 /**
- * Reads the network ID of the genesis that this validator last acknowledged while the table was being founded, with the
- * number of that attempt. Returns null if the record is missing or damaged. The validator then acknowledges no further
- * genesis in that attempt, because it cannot tell whether the genesis is the same one.
+ * Reads which genesis this validator last acknowledged during the founding: its network ID, and the number of the
+ * attempt that proposed it. Returns null if the record is missing or damaged. Without the record, the validator cannot
+ * recognize the genesis that it has acknowledged, so it acknowledges no further genesis in that attempt.
  */
 export async function readPromisedNetwork(reader: Reader): Promise<PromisedNetwork | null> {
   const key = "promisedNetwork";
@@ -119,7 +120,7 @@ export function scopeOf(batches: readonly WriteBatch[], collects: boolean): Tabl
 }
 
 /**
- * Reads the read set of these batches.
+ * Reads the stored values that these batches depend on.
  * @param decided the height of the tip that this store knows. Key scans start at this height, since certificates and
  *   candidates below it are already deleted. Scanning from 0 would be slow: LevelDB, on which browsers build IndexedDB,
  *   visits every deleted key of a range until it compacts its files.

@@ -25,9 +25,11 @@ export function revivalAt({ revival }: Pick<State, "revival">, height: Height): 
 }
 
 /**
- * The first round of the newest era that this node knows of. An era is a range of round numbers, and a revival that may
- * lose final blocks starts a new era. The newest era is that of the highest of three rounds: this node's current round,
- * the round in which a revival has resumed voting, and the round that has decided the current height.
+ * The first round of the newest era that this node knows of. An era is a range of round numbers. A revival starts a new
+ * era if final blocks may be lost in it. The node knows of an era from any of three rounds:
+ * - its current round
+ * - the round in which a revival has resumed voting
+ * - the round that has decided the current height
  */
 export function firstRoundOf(state: State): Round {
   const { height, round, decision } = state.current;
@@ -36,9 +38,8 @@ export function firstRoundOf(state: State): Round {
 }
 
 /**
- * True if a message is for a height above the tip, and its round is from an earlier era than this node's. (An era is a
- * range of round numbers, and a revival can start a new era.) Such a message belongs to a branch of the chain that a
- * revival has abandoned.
+ * True if a message belongs to a branch of the chain that a revival has abandoned. Such a message is for a height above
+ * the tip, and its round lies before the newest era that this node knows of (see `firstRoundOf`).
  */
 export const isGivenUp = (state: State, { height, round }: { readonly height: Height; readonly round: Round }) =>
   height >= state.current.height && round < firstRoundOf(state);
@@ -52,9 +53,9 @@ export const isCertificateGivenUp = (state: State, certificate: Certificate): bo
   isGivenUp(state, certificate) && !(certificate.type === "attest" && certificate.height === state.revival?.height);
 
 /**
- * Forgets the decision of the current height if `round` is in a later era (range of round numbers) than the deciding
- * round. Only a revival starts a new era, and after such a revival, every copy of the decided block may have been lost.
- * If this node has the block and is already storing it, the decision stays.
+ * Forgets the current height's decision if that decision is from an earlier era (range of round numbers) than `round`.
+ * A later era means that a revival has taken place, and every copy of the decided block may be lost. The decision stays
+ * only if this node has the block and is already storing it.
  */
 export function dropEarlierDecision(context: StepContext, round: Round): void {
   const { decision, rounds } = context.state.current;
@@ -80,10 +81,10 @@ export const latestAttested = (state: State, below = Number.POSITIVE_INFINITY): 
   highestAttested(state.current, (round) => round < below && !isSkipped(state, round));
 
 /**
- * Records a revival, which has two steps. First the validator promises to take part, and does not vote. Once all
+ * Records a revival. A revival has two steps. First the validator promises to take part, and does not vote. Once all
  * participants have promised, the revival is open (`isOpen`), and the validator may vote again.
- * @param seat this validator's seat. `state.seat` may be null, because at a table with at most 3 seats, a validator
- * that loses its stored votes becomes an observer (P17).
+ * @param seat this validator's seat, which an open revival restores. `state.seat` may be null by then: at a table with
+ *   at most 3 seats, a validator that loses its stored votes becomes an observer (P17).
  */
 export function onRevival(context: StepContext, revival: Revival, seat: Seat): void {
   const state = editState(context);

@@ -19,8 +19,9 @@ const OCCASIONS: readonly Occasion[] = ["entry", "half", "deadline"];
 
 /**
  * True if this validator is one of the `NOTIFIERS` validators that send an update (a Status or a certificate) to the
- * validator `other`. `turn` is a number that the caller derives from the height and, for some updates, from the round
- * and the `Occasion`. The senders rotate as `turn` increases, so that delivery does not depend on any one link.
+ * validator `other`.
+ * @param turn rotates the choice of senders, so that delivery does not depend on any one link. The caller derives this
+ *   number from the height and, for some updates, from the round and the `Occasion`.
  */
 export function isToNotify({ state, table }: StepContext, other: Seat, turn: number): boolean {
   const seats = table.validators.length;

@@ -123,8 +123,8 @@ function curveOf(call: Call): WasmCurve {
 }
 
 /**
- * After this many key exchanges with one peer, a lookup table is built from the peer's key, which makes later exchanges
- * faster. This number is about the break-even point: the time saved in this many exchanges pays for building the table.
+ * After this many key exchanges with one peer, a lookup table is built from the peer's key to make later exchanges
+ * faster. Building the lookup table takes about as much time as it saves in this many exchanges.
  */
 export const TABLE_AFTER_USES = 40;
 

@@ -1,8 +1,8 @@
 /**
- * P19: lets a validator send a few small transactions only to the round's proposer, which passes them on, instead of
- * broadcasting them. A validator does so at a large table whose validators have low latency to each other and are short
- * of CPU time. If all n validators were to broadcast their transactions, they would send n / 4 times as many messages
- * for transactions as for the round's votes.
+ * P19: lets a validator send a few small transactions only to the round's proposer, instead of broadcasting them. The
+ * proposer passes them on. This applies at a large table whose validators have low latency to each other and are short
+ * of CPU time. If all n validators broadcast, their transactions would take about n² messages per round, while the
+ * votes take only about 4n.
  */
 import { proposerOf } from "@/lib/protocol/chain/delegation";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -31,8 +31,8 @@ export function offerToProposer(context: Context): void {
 }
 
 /**
- * Broadcasts a small block's transactions ahead of the proposal, if transactions currently travel through the proposer.
- * The other validators then need not request them.
+ * If the validators currently send their transactions only to the proposer, broadcasts a small block's transactions
+ * ahead of the proposal. The other validators then need not request those transactions.
  */
 export function pushProposed(context: Context, ids: readonly TxId[]): void {
   const { node } = context;

@@ -22,10 +22,10 @@ const LEAVING = reject(
   "got a transaction while this validator is losing its seat, want it submitted to another validator",
 );
 /**
- * P23: how long a node ignores a peer's validator set changes after the peer has delivered a forged change. The node
- * does not report the peer as faulty, because the peer may be honest: a node forwards transactions without verifying
- * them, for example those that it got from an observer listed in `submitters`. The pause is shorter than the interval
- * at which the peer resends its pending transactions, so a valid change that was ignored gets another chance.
+ * P23: after a peer has delivered a forged validator set change, the node ignores that peer's changes for this long.
+ * The peer is not reported as faulty, because honest peers forward transactions unverified, for example those from an
+ * observer listed in `submitters`. The pause is shorter than the interval at which the peer resends its pending
+ * transactions, so a valid change that was ignored gets another chance.
  */
 export const FORGED_PAUSE_MS = 2_000;
 
@@ -58,8 +58,8 @@ export function proveSubmitter(context: Context, to: PeerId): void {
 }
 
 /**
- * Records the key of a peer's submitter proof. admit.ts has matched the proof to the link, and the runtime has verified
- * its signature.
+ * Records that a peer has proved that it holds the submitter key `key`. Before this call, admit.ts has checked that the
+ * proof was made for this link, and the runtime has verified the proof's signature.
  */
 export function onSubmitterProved({ node }: Context, from: PeerId, key: PublicKey): void {
   const peer = node.peers.get(from);
@@ -67,8 +67,9 @@ export function onSubmitterProved({ node }: Context, from: PeerId, key: PublicKe
 }
 
 /**
- * If this node has lost the right to submit, emits a trace event that lists the transactions that the node has accepted
- * but that peers now refuse. Call at startup and when the validator set changes.
+ * Emits a trace event that lists this node's stranded transactions, if there are any. A transaction is stranded if the
+ * node accepted it and then lost the right to submit, so that peers now refuse it. Call at startup and when the
+ * validator set changes.
  */
 export function reportUnsendable(context: Context): void {
   const { node } = context;
@@ -77,15 +78,15 @@ export function reportUnsendable(context: Context): void {
 }
 
 /**
- * True if a transaction from a peer that may not submit is a valid validator set change that the mempool lacks. While
- * the signatures are being verified, the transaction waits in `Neighbour.change`, and further changes from that peer
- * are dropped (P23).
+ * Checks a transaction from a peer that may not submit. Returns true if the transaction is a valid validator set change
+ * that the mempool lacks. If its signatures must first be verified, returns false and keeps the transaction in
+ * `Neighbour.change`. Until the result arrives, further changes from that peer are dropped (P23).
  */
 export function isNewChange(context: Context, from: PeerId, id: TxId, tx: Transaction, pendingAt: number): boolean {
   const { node, now } = context;
   const peer = node.peers.get(from);
-  // Accept a salt of at most one byte, which is the length that a newcomer uses. No signature covers the salt, so the
-  // peer could use a longer salt to put its own data into the log.
+  // Refuse a salt longer than one byte, because a newcomer needs no more. No signature covers the salt, so the peer
+  // could use a longer salt to put its own data into the log.
   if (tx.namespace !== CHANGES_NAMESPACE || tx.salt.length > 1 || peer?.change !== null) return false;
   if (peer.forgedAtMs !== undefined && now.monotonicMs - peer.forgedAtMs < FORGED_PAUSE_MS) return false;
   if (isChangePooled(node, tx)) return false;

@@ -24,8 +24,8 @@ import { retryLacking } from "./review";
 /** The maximum number of queued tasks (P23). If the queue is full, a client's read is answered with no blocks. */
 const QUEUE_MAX = 1_024;
 /**
- * The maximum number of pending repairs (P23). A damaged block found beyond this limit is not queued until a later read
- * finds the damage again.
+ * The maximum number of pending repairs (P23). At this limit, a further report of a damaged block is dropped. That
+ * block is repaired only if a later read finds the damage again.
  */
 const REPAIRS_MAX = 16;
 
@@ -75,8 +75,8 @@ function onDamaged(context: Context, height: Height): void {
 }
 
 /**
- * Records that the current history timer has fired. The runtime also fires timers that a newer timer has replaced, and
- * this function ignores those.
+ * Clears `timerMs` if the timer that has fired is the current one. A timer that was replaced by a newer one still
+ * fires, and is ignored.
  */
 export function onHistoryTimer({ history }: NodeState, atMs: number): void {
   if (history.timerMs === atMs) history.timerMs = null;

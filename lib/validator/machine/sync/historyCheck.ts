@@ -66,15 +66,15 @@ export function compareWithStore(
 }
 
 /**
- * P34: true if the block cannot be a forgery by former validators. Normally the parent ID in the next block proves
- * this. This function is the fallback for when the next block is not stored.
+ * P34: true if the block cannot be a forgery by former validators. Call only if the next block is not stored. A stored
+ * next block settles the question with its parent ID.
  */
 function isAuthentic(node: NodeState, block: FinalBlock): boolean {
   const { blockId, header, certificate } = block;
   const known = ancestorAt(node.catchUp.ancestry, header.height);
   if (known !== null) return known === blockId;
-  // Below the first block that pruning has kept, the node stores only the blocks that change the validator set. Clients
-  // use such a block only to learn the next set, so it is enough to check that the block names the right set.
+  // Below `kept.height`, pruning has left only the blocks that change the validator set. Clients use such a block only
+  // to learn the next set, so it is enough to check that the block names the right set.
   if (header.height < node.kept.height) return header.seatsAfter === finalTableAt(node, header.height + 1).setHash;
   return certificate !== null && certificateChecks(block, node) !== null && hasHonestSigner(node, certificate);
 }
@@ -87,9 +87,9 @@ function matchesLog(txIds: readonly TxId[], log: Inspected["log"]): boolean {
 
 /**
  * Merges the last block in a peer's response with this node's stored copy of that block, if any.
- * - Keeps a verified stored certificate, so that a peer cannot replace it with an invalid one.
- * - Discards the downloaded body if the task needs only a certificate, because this node may have pruned that body on
- * purpose.
+ * - If the stored certificate is verified, keeps it, so that a peer cannot replace it with an invalid one.
+ * - If the task needs only a certificate, discards the downloaded body, because this node may have pruned that body on
+ *   purpose.
  */
 export function withStored(task: Task, blocks: readonly FinalBlock[], { stored }: Inspected): readonly FinalBlock[] {
   const last = lastOf(blocks);

@@ -22,8 +22,9 @@ import { onReviewed, reviewLater } from "./review";
 /** How long a peer may take to respond before the next peer is asked. */
 export const RESPONSE_TIMEOUT_MS = 10_000;
 /**
- * The maximum response timeout. After a slow response, the timeout grows up to this value. If there is only one peer to
- * ask, or if backfill is close to declaring the blocks lost, the fetcher uses this maximum at once.
+ * The maximum response timeout. After a slow response, the timeout grows up to this value. The fetcher uses the maximum
+ * at once in two cases: there is only one peer to ask, or the peers seem to lack the blocks and backfill may soon give
+ * up.
  */
 const SLOW_TIMEOUT_MS = 30_000;
 /**
@@ -156,8 +157,8 @@ function askNextPeer(context: Context, job: Job): void {
 function onUnserved(context: Context, job: Job): void {
   const { node } = context;
   const { type, from, count } = job.task;
-  // The request for just the damaged block failed at every peer. Request the following blocks too, because a peer may
-  // be able to prove the damaged block only with the certificate of a later block.
+  // No peer could supply the damaged block alone, so request it together with the blocks after it. A peer may have no
+  // certificate for the damaged block, and can then prove it only with a later block's certificate.
   if (type === "repair" && count === 1 && from < Math.min(node.core.tip.height, lastBefore(node, from)))
     return beginJob(context, { type, from, count: PROOF_BLOCKS_MAX });
   if (type === "repair") trace(context, { type: "unserved", by: 1 });
@@ -167,9 +168,8 @@ function onUnserved(context: Context, job: Job): void {
 function giveUpOn(context: Context, job: Job, peer: PeerId): void {
   const { node } = context;
   if (node.peers.has(peer)) node.history.costs.set(peer, costOf(node, peer) + RESPONSE_TIMEOUT_MS);
-  // If `peer` is the peer that was asked last, ask the next one. Otherwise `peer` was asked earlier, and its useless
-  // response has arrived late. In that case, keep waiting for the peer that was asked last, which must get its full
-  // time.
+  // The current peer (`turn`) is the one that was asked most recently. If it has failed, ask the next peer. If the
+  // useless response came late from an earlier peer, keep waiting, because the current peer must get its full timeout.
   const { turn, held } = job;
   if (turn === null || turn.peer === peer) return askNextPeer(context, job);
   [job.stage, job.held] = [turn, null];
@@ -243,8 +243,8 @@ function accept(context: Context, job: Job, { peer, tookMs, blocks: all }: Check
 function onStored(context: Context, job: Job, blocks: readonly FinalBlock[]): void {
   const { task } = job;
   const until = task.type === "newest" ? task.until : lastOf(blocks).header.height + 1;
-  // Schedule verification of the certificates that were just stored. Include the few blocks before them too. Those
-  // blocks may rely on a later block's certificate as their proof of finality, and this write may have replaced that
+  // Schedule verification of the certificates that were just stored, and of the few blocks before `task.from`. Such an
+  // earlier block may be proven final only by a later block's certificate, and this write may have replaced that
   // certificate with an unverified one.
   if (blocks.some(({ certified }) => !certified))
     reviewLater(context, { from: Math.max(1, task.from - PROOF_BLOCKS_MAX + 1), until });

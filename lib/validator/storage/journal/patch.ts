@@ -1,6 +1,6 @@
 /**
- * A patch is an in-memory overlay on an engine's database tables. It holds the records that were put, and the key
- * ranges that were removed from the layer below. A read checks the patch first, and goes to the layer below only for
+ * A patch is an in-memory overlay on a storage engine's database tables. It holds two kinds of change to the layer
+ * below: written records and removed key ranges. A read checks the patch first, and goes to the layer below only for
  * keys that no change covers.
  */
 import type { Bytes } from "@/lib/base/bytes";
