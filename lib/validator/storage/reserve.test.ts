@@ -62,6 +62,19 @@ test("a store reserves all 4 MiB after two attempts were interrupted, as by two 
   expect(used()).toBe(4 * MIB);
 });
 
+test.for([
+  ["a", "b"],
+  ["b", "a"],
+])("on a full disk, the whole reserve %s survives beside the partial reserve %s", async ([whole, partial]) => {
+  const { engine, marks, used } = stage(4.375 * MIB);
+  for (let at = 0; at < 4 * MIB; at += MIB / 4) marks.set(`reserve/${whole}/${at}`, MIB / 4);
+  marks.set(`reserve/${partial}/${3.75 * MIB}`, MIB / 4);
+  const reserve = createReserve(engine, 0);
+  expect(await reserve.keep()).toBe(true);
+  reserve.noteFull();
+  expect([await reserve.keep(), used()]).toEqual([false, 4 * MIB]);
+});
+
 test("if a vote needs space while the disk reserve is being written, all of the partial reserve is freed", async () => {
   const { engine, writes, used } = stage(100 * MIB);
   const reserve = createReserve(engine, 50);

@@ -69,7 +69,8 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
     const { quotaBytes } = await engine.usage();
     const bytes = Math.min(BYTES, Math.floor(QUOTA_FRACTION * (quotaBytes ?? Number.POSITIVE_INFINITY)));
     const old = await engine.read(["marks"], (reader) => reader.keys("marks", RESERVE_KEYS));
-    const side = old.some((key) => key.startsWith(`${KEY}/a`)) ? `${KEY}/b` : `${KEY}/a`;
+    // Use the prefix that does not hold a complete reserve, because a failure deletes everything under that prefix.
+    const side = old.some((key) => WHOLE.test(key) && key.startsWith(`${KEY}/a`)) ? `${KEY}/b` : `${KEY}/a`;
     try {
       // Write the piece at offset 0 last, so that its presence shows that all pieces exist.
       for (let at = bytes - (bytes % PIECE_BYTES || PIECE_BYTES); at >= 0; at -= PIECE_BYTES) {
@@ -87,9 +88,9 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
       await change({ type: "remove", table: "marks", range: within(side) });
       throw error;
     }
-    // Delete the old reserve, but keep the keys under `side`, the prefix of the new reserve. `old` can contain such
-    // keys: two interrupted attempts may have left records under both `reserve/a` and `reserve/b`. The old records
-    // under `side` have just been overwritten, and now belong to the new reserve.
+    // Delete the old reserve, but keep the keys under `side`, the prefix of the new reserve. `old` contains such
+    // keys if an interrupted attempt has left them. Those records have just been overwritten, and are now part of the
+    // new reserve.
     const replaced = old.filter((key) => !key.startsWith(side));
     await change(...replaced.map((key): Change => ({ type: "remove", table: "marks", range: only(key) })));
   }
