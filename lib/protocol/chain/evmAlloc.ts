@@ -88,7 +88,8 @@ export const isPiece = (payload: Bytes): boolean => payload[0] === PIECE_TAG && 
 export const pieceHash = (piece: Bytes): string => toHex(sha256(piece));
 
 /**
- * Decodes the accounts from their payloads (see {@link piecesOf}). Returns an empty list if the encoding is invalid.
+ * Joins the transaction payloads ("pieces") that {@link piecesOf} made, and decodes the accounts from the result.
+ * Returns an empty list if the encoding is invalid.
  */
 export function allocIn(pieces: readonly Bytes[]): Alloc {
   const decoded = allocCodec.decode(concatBytes(...pieces.map((piece) => piece.subarray(1))));

@@ -17,8 +17,8 @@ export const TABLES = [
   "certificates",
   "candidates",
   /**
-   * The bodies of final blocks and of candidates, keyed by height and block ID. A body therefore need not move when its
-   * block becomes final.
+   * The bodies of final blocks and of candidates (proposed blocks that are stored with a vote, and are not final yet).
+   * Both are keyed by height and block ID, so a body need not move when its block becomes final.
    */
   "bodies",
   "blocks",

@@ -28,7 +28,7 @@ import {
   slotRecord,
 } from "./records";
 
-/** The stored values that the batches depend on. */
+/** The stored values that a database transaction reads before it applies its write batches. */
 export interface ReadSet {
   readonly voteFloor: Height | "damaged";
   readonly promisedAttempt: number;

@@ -14,7 +14,10 @@ import { type Identity, StorageError } from "./store";
 export interface SeatOptions extends DurableOptions {
   /** Opens the files of the seat's journal. Resolves to null if the browser does not support them. */
   readonly openFiles?: (seat: string) => Promise<JournalFiles | null>;
-  /** Called if the browser closes the database, or another tab claims it. Every later call rejects with `lost`. */
+  /**
+   * Called if the browser closes the database, or another tab claims it. From then on, every read and write of the
+   * database rejects with the StorageError `lost`.
+   */
   readonly onLost?: (why: string) => void;
 }
 

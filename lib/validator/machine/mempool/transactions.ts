@@ -185,9 +185,10 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     const tx = (getsPending ? pooledTx(node.pool, id) : undefined) ?? bodyIn(node.blocks.assembly, id) ?? final.get(id);
     const isNews = (named: TxId | null | undefined) => ![named, undefined].includes(predecessorToSend(node.pool, id));
     if (tx === undefined) continue;
-    // An urgent request is served even if an earlier copy may still be in transit. A request is urgent if this node is
-    // a validator and a proposed block lists the transaction. For a large transaction, a round must also have failed,
-    // because a needless second copy would delay the next round, and that delay would cause another needless copy.
+    // If the request is urgent, this node sends the transaction a second time, even though the first copy may still be
+    // in transit. A request is urgent if this node is a validator and a proposed block lists the transaction. A request
+    // for a large transaction is urgent only if a round has also failed at this height. The reason is that a needless
+    // copy of a large transaction would delay the next round, and that delay would cause another needless copy.
     const isWorthIt = hasRoundFailed || encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
     const isUrgent = isWorthIt && node.core.seat !== null && bodyIn(node.blocks.assembly, id) !== undefined;
     if (sent !== undefined && !takeRequest(sent, id, context.now.monotonicMs, isNews, isUrgent)) continue;

@@ -1,4 +1,7 @@
-/** P38: the feature for sealed transactions. The rules that sealing adds for blocks and the mempool are in rules/. */
+/**
+ * P38: the hooks through which the state machine calls the code for sealed transactions (see {@link Feature}). The
+ * rules that sealing adds for blocks and the mempool are in rules/.
+ */
 import { isReserved } from "@/lib/protocol/chain/reserved";
 import { resolve } from "@/lib/protocol/mempool/early";
 import { resumeBuild } from "@/lib/validator/machine/blocks/blocks";

@@ -196,8 +196,8 @@ function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: 
   const pool = { type: "pool", waiting: proposable(node) } as const;
   const decided = { type: "decided", tip, certificate } as const;
   // `decided` moves the consensus core to the next height, and `pool` tells the core how many transactions are waiting.
-  // If the validator set has changed, queue `decided` first. Otherwise the core would handle `pool` at the old height,
-  // but with the new set.
+  // If the validator set has changed, queue `decided` first, so that the core does not handle `pool` with the new set
+  // while it is still at the old height.
   context.queue.push(
     ...(set === null ? [pool, decided] : [{ ...decided, seating: enterSet(node, set, tip.height) }, pool]),
   );
