@@ -128,7 +128,10 @@ function partsIn([layer]: Element[], layers: string): Part[] {
       const range = document.createRange();
       range.selectNode(node);
       const limits = limitsOf(element);
-      return [...range.getClientRects()].map((box) => ({ name: node.data, box: box.toJSON(), ...limits }));
+      // A line that ends in an ellipsis has a second box, for its visible part, which starts at the same point.
+      return [...range.getClientRects()]
+        .filter((box, at, all) => box.x !== all[at - 1]?.x || box.y !== all[at - 1]?.y)
+        .map((box) => ({ name: node.data, box: box.toJSON(), ...limits }));
     });
   });
 }
