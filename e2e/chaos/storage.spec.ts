@@ -70,7 +70,8 @@ test("a validator restored from an old backup does not double-sign, and votes ag
   await expectBlocks(dee, 2);
   await ada.pause();
   await cai.pause();
-  await expect.poll(() => votesOf(ben, seat), { message: "it has voted", timeout: 60_000 }).toBeGreaterThan(0);
+  // Any other vote could belong to a height that the paused tabs' last votes are about to finalize.
+  await expect.poll(() => hasVotedToGiveUp(ben, seat), { timeout: 60_000 }).toBe(true);
   const { height } = await ben.status();
   await second.kill();
 
@@ -97,8 +98,9 @@ test("a validator restored from an old backup does not double-sign, and votes ag
   await rm(older, { recursive: true, force: true });
 });
 
-/** What that tab has counted of a seat's votes at the height that it is deciding. */
-async function votesOf(actor: Actor, seat: number): Promise<number> {
+/** True if the tab has counted the seat's nullify vote at the height that the tab is deciding. */
+async function hasVotedToGiveUp(actor: Actor, seat: number): Promise<boolean> {
+  const votes = await actor.trace("counted");
   const { height } = await actor.status();
-  return (await actor.trace("counted")).filter((vote) => vote.seat === seat && vote.height === height).length;
+  return votes.some((vote) => vote.seat === seat && vote.height === height && vote.kind === "nullify");
 }
