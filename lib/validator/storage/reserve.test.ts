@@ -85,6 +85,25 @@ test("if a vote needs space while the disk reserve is being written, all of the 
   expect([await reserve.keep(), reserve.isFull(), used()]).toEqual([true, false, 4 * MIB]);
 });
 
+test("if a vote needs space while a full disk is being checked, the remaining pieces do not count as a reserve", async () => {
+  const { engine, writes, used } = stage(100 * MIB);
+  const reserve = createReserve(engine, 0);
+  await reserve.keep();
+  reserve.noteFull();
+  const before = writes.length;
+  const keeping = reserve.keep();
+  while (writes.length < before + 3) await Promise.resolve();
+  expect(await reserve.spend()).toBe(true);
+  expect([await keeping, reserve.isFull(), used(), await reserve.spend()]).toEqual([false, true, 0, false]);
+});
+
+test("overlapping checks write one reserve", async () => {
+  const { engine, writes } = stage(100 * MIB);
+  const reserve = createReserve(engine, 0);
+  expect(await Promise.all([reserve.keep(), reserve.keep()])).toEqual([true, true]);
+  expect(writes.reduce((sum, bytes) => sum + bytes)).toBe(4 * MIB);
+});
+
 test("if the disk is too small to reserve space for votes, no partial reservation is left behind", async () => {
   const { engine, used } = stage(3 * MIB);
   const reserve = createReserve(engine, 0);

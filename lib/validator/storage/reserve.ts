@@ -58,14 +58,17 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
    */
   let state: "unknown" | "kept" | "full" | "spent" = "unknown";
 
-  const isSpent = (): boolean => state === "spent";
+  /** How often the reserve has been deleted. A deletion also removes the pieces of a reserve that is being written. */
+  let deletions = 0;
+  /** The running call of `keep`. Overlapping calls share it, because each would delete the other's pieces. */
+  let keeping: Promise<boolean> | null = null;
 
   /**
    * Writes a new reserve, and only then deletes the old one. Success therefore proves that the disk had enough free
    * space for a whole reserve. The reserve is written in small pieces, because a vote has to wait for any write in
    * progress.
    */
-  async function write(): Promise<void> {
+  async function write(throwIfDeleted: () => void): Promise<void> {
     const { quotaBytes } = await engine.usage();
     const bytes = Math.min(BYTES, Math.floor(QUOTA_FRACTION * (quotaBytes ?? Number.POSITIVE_INFINITY)));
     const old = await engine.read(["marks"], (reader) => reader.keys("marks", RESERVE_KEYS));
@@ -79,10 +82,8 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
         await change({ type: "put", table: "marks", key: `${side}/${at}`, value });
         // Pause only during the first allocation. Once the disk has been full, submissions are rejected until the
         // reserve is complete again, so it is written without pauses.
-        if (state !== "unknown") continue;
-        await sleep(pauseMs * (0.5 + Math.random()));
-        if (isSpent())
-          throw new StorageError("quota", "the reserved disk space was needed before it was fully allocated");
+        if (state === "unknown") await sleep(pauseMs * (0.5 + Math.random()));
+        throwIfDeleted();
       }
     } catch (error) {
       await change({ type: "remove", table: "marks", range: within(side) });
@@ -95,6 +96,28 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
     await change(...replaced.map((key): Change => ({ type: "remove", table: "marks", range: only(key) })));
   }
 
+  async function keep(): Promise<boolean> {
+    if (state === "kept") return true;
+    const [before, deletionsBefore] = [state, deletions];
+    function throwIfDeleted(): void {
+      if (deletions > deletionsBefore)
+        throw new StorageError("quota", "the reserved disk space was needed before it was fully allocated");
+    }
+    const isThere =
+      before === "unknown" &&
+      (await engine.read(["marks"], (reader) => reader.keys("marks", RESERVE_KEYS))).some((key) => WHOLE.test(key));
+    try {
+      if (!isThere) await write(throwIfDeleted);
+      throwIfDeleted();
+      state = "kept";
+    } catch (error) {
+      if (!isQuota(error)) throw error;
+      // A failed attempt leaves the old reserve in place, if there was one and `spend` has not deleted it.
+      if (before !== "full") state = "spent";
+    }
+    return state === "kept";
+  }
+
   const change = (...changes: readonly Change[]): Promise<void> =>
     engine.write(["marks"], "strict", async () => ({ changes, value: undefined }));
 
@@ -103,24 +126,16 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
     noteFull() {
       if (state !== "spent") state = "full";
     },
-    async keep() {
-      if (state === "kept") return true;
-      const before = state;
-      const isThere =
-        before === "unknown" &&
-        (await engine.read(["marks"], (reader) => reader.keys("marks", RESERVE_KEYS))).some((key) => WHOLE.test(key));
-      try {
-        if (!isThere) await write();
-        state = "kept";
-      } catch (error) {
-        if (!isQuota(error)) throw error;
-        state = before === "full" ? "full" : "spent";
-      }
-      return state === "kept";
+    keep() {
+      keeping ??= keep().finally(() => {
+        keeping = null;
+      });
+      return keeping;
     },
     async spend() {
       if (state === "spent") return false;
       state = "spent";
+      deletions++;
       await change({ type: "remove", table: "marks", range: RESERVE_KEYS });
       return true;
     },
