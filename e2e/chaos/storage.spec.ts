@@ -69,6 +69,8 @@ test("a validator restored from an old backup does not double-sign, and votes ag
   await expectRole(dee, "validating");
   await expectBlocks(dee, 2);
   await ada.pause();
+  // These blocks need its vote, so their certificates show it a forgotten vote before it can cast a new one.
+  await expectBlocks(dee, 2, blocksMs(2));
   await cai.pause();
   // Any other vote could belong to a height that the paused tabs' last votes are about to finalize.
   await expect.poll(() => hasVotedToGiveUp(ben, seat), { timeout: 60_000 }).toBe(true);

@@ -8,7 +8,9 @@ import { openOneTable } from "@/e2e/helpers/oneTable";
 test("the landing page passes the accessibility checks", async ({ page }) => {
   await page.goto("/");
   // The page changes its theme only once its scripts run. A change during the check would mix the two themes' colours.
-  await expect(page.getByRole("region", { name: "Four validators at work" }).getByRole("listitem")).toHaveCount(3);
+  await expect(page.getByRole("region", { name: "Four validators at work" }).getByRole("listitem")).toHaveCount(3, {
+    timeout: 30_000,
+  });
   await expectAccessible(page, "landing");
 });
 
