@@ -6,8 +6,8 @@ import { copyTables, type MemoryTables } from "@/lib/validator/storage/tables";
 import type { Host, World } from "./world";
 
 export function copyWorld(world: World): World {
-  // A function cannot be cloned.
-  const { frontRunner, ...data } = world;
+  // A function cannot be cloned. The copy has no `afterEvent`, because that callback observes the original world.
+  const { frontRunner, afterEvent: _, ...data } = world;
   const bare: World = { ...data, hosts: world.hosts.map((host) => ({ ...host, disk: NO_DISK, copies: [] })) };
   const copy = structuredClone(bare);
   if (frontRunner !== undefined) copy.frontRunner = frontRunner;
