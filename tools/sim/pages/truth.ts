@@ -1,5 +1,5 @@
 /** What really happened in a run, by the records of the simulator's oracle. A key is named by its index. */
-import { drawOf } from "@/extras/simulator/oracle/ownCodec";
+import { drawOf, inEra } from "@/extras/simulator/oracle/ownCodec";
 import { keyAt, seatAt } from "@/extras/simulator/oracle/setBooks";
 import { keyIndexOf } from "@/extras/simulator/world/keys";
 import type { World } from "@/extras/simulator/world/world";
@@ -17,8 +17,18 @@ export function shownKey({ table }: View, seat: number): number {
 export const isFaulty = ({ oracle, hosts }: World, key: number): boolean =>
   ((oracle.faulty >> key) & 1) === 1 || hosts.some((host) => host.key === key && (host.liar || host.damaged));
 
+/** P43: a page counts rounds within their era. Returns the round that validators sign, in the last revival's era. */
+function signedRound({ oracle }: World, height: number, shown: number): number {
+  const eras = [...oracle.requests.skipped].flatMap(([from, spans]) =>
+    spans.flatMap(({ until }) =>
+      from < height || (from === height && inEra(until) <= shown) ? until - inEra(until) : [],
+    ),
+  );
+  return Math.max(0, ...eras) + shown;
+}
+
 export function leadersOf(world: World, height: number, round: number) {
-  const { committer = -1, proposer = -1 } = drawOf(world, height, round) ?? {};
+  const { committer = -1, proposer = -1 } = drawOf(world, height, signedRound(world, height, round)) ?? {};
   return { committer: keyAt(world, height, committer), proposer: keyAt(world, height, proposer) };
 }
 
@@ -28,7 +38,7 @@ export type VoteKind = "attest" | "finality" | "nullify";
 export function hasCast(world: World, key: number, kind: VoteKind, height: number, round: number): boolean {
   const seat = seatAt(world, height, { key });
   if (seat < 0) return false;
-  const slot = `${seat}/${round}/${kind === "attest" ? "attest" : "resolve"}`;
+  const slot = `${seat}/${signedRound(world, height, round)}/${kind === "attest" ? "attest" : "resolve"}`;
   return world.oracle.heights.get(height)?.slots.get(slot)?.startsWith(kind) === true || isFaulty(world, key);
 }
 
