@@ -66,7 +66,8 @@ function isSignOfLag(view: View, event: TraceEvent, before: Before): boolean {
       // A founder that has restarted at once. A revival has the same cause, but its node has links, and has missed nothing.
       return event.cause === "restart" && view.tip.height === 0 && view.peers.length === 0;
     case "peerUp":
-      return view.catchUp !== undefined && view.peers.length === 1;
+      // The first link may bring the proof of a lag. A link that keeps breaking must not prolong the state for ever.
+      return view.catchUp !== undefined && view.peers.length === 1 && !isLevelByNews(view, view.catchUp);
     case "final":
       return lackedBlocks || (event.synced && areMostAhead(view, before.tip));
     case "message":
@@ -83,7 +84,7 @@ function settle(view: DraftView): void {
   const quietMs = Math.abs(at - catchUp.activeAt);
   const isLone = view.seat !== null && view.table?.n === 1;
   const mayLack = !isLone && areMostAhead(view, tip);
-  const isInTouch = peers.length > 0 || (!mayLack && hasFreshNews(catchUp));
+  const isInTouch = peers.length > 0 || isLevelByNews(view, catchUp);
   if (isLone || (quietMs >= (mayLack ? UNPROVEN_MS : QUIET_MS) && isInTouch && view.behindBy < BEHIND_MIN)) {
     if (catchUp.hasMissed && !mayLack) view.caughtUp = { from: catchUp.from, to: tip.height, at };
     view.catchUp = undefined;
@@ -129,6 +130,10 @@ function areMostAhead(view: View, tip: View["tip"]): boolean {
   const news = witnessed.length > 0 ? witnessed : all;
   return 2 * news.filter(({ height }) => height - 1 - tip.height >= BEHIND_MIN).length > news.length;
 }
+
+/** Whether peers have spoken since the last sign of a lag, and most of them are not ahead. */
+const isLevelByNews = (view: View, catchUp: CatchUpView): boolean =>
+  hasFreshNews(catchUp) && !areMostAhead(view, view.tip);
 
 /** Whether a peer has spoken since the last sign of a lag. After a freeze, old messages also seem to have just arrived. */
 const hasFreshNews = ({ news, activeAt, resumedAt }: CatchUpView): boolean =>
