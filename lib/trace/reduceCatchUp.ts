@@ -29,7 +29,9 @@ export function followCatchUp(view: DraftView, event: TraceEvent, before: Before
   if (event.type === "message") noteLateness(view, event);
   if (isSignOfLag(view, event, before)) {
     const known = view.catchUp ?? { from: view.tip.height + 1, hasMissed: false, news: [] };
-    view.catchUp = { ...known, activeAt: event.at, isStalled: false, ...(before.hasWoken && { resumedAt: event.at }) };
+    // A restart also leaves a gap in the trace, but all links are then new, so no old message can seem fresh.
+    const hasResumed = before.hasWoken && event.type !== "began";
+    view.catchUp = { ...known, activeAt: event.at, isStalled: false, ...(hasResumed && { resumedAt: event.at }) };
     if (view.caughtUp !== undefined) view.caughtUp = undefined;
   }
   if (view.catchUp !== undefined && event.type === "final" && (event.synced || areMostLate(view))) {
