@@ -81,7 +81,9 @@ export async function buildBrowser(folder: string): Promise<readonly string[]> {
 /** Next's minifier saves 10 kB more of the download than esbuild's. */
 async function compress(path: string): Promise<void> {
   const { minify } = await loadBindings();
-  const { code } = await minify(readFileSync(path, "utf8"), { compress: { passes: 3 }, mangle: true, module: true });
+  // simple-peer's `_debug` calls print nothing here (`PEER_PARTS`), and statements gzip better than comma sequences.
+  const options = { passes: 3, pure_funcs: ["this._debug"], sequences: false };
+  const { code } = await minify(readFileSync(path, "utf8"), { compress: options, mangle: true, module: true });
   writeFileSync(path, `/*! The licenses of this file are in LICENSES.txt of roundtable/dist/browser. */\n${code}`);
 }
 
