@@ -93,6 +93,10 @@ describe("a validator", () => {
       [...began(5), peerUp(1), [1, 6, 0], ...UNLINKS, 1_000],
     ],
     ["if its peers are silent", [...PAUSE, 1_000]],
+    [
+      "if its only link keeps breaking after a pause",
+      [...PAUSE, ...UNLINKS, 2_000, peerUp(1), [1, 1, 0], 800, ...UNLINKS, peerUp(1), 800],
+    ],
     ["while it is paused again", [...BACKLOG, PAUSED]],
   ])("is not catching up %s", (_, steps) => expect(presentUnknown(viewAfter(...steps))).toBeNull());
 

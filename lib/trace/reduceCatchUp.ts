@@ -29,9 +29,8 @@ export function followCatchUp(view: DraftView, event: TraceEvent, before: Before
   if (event.type === "message") noteLateness(view, event);
   if (isSignOfLag(view, event, before)) {
     const known = view.catchUp ?? { from: view.tip.height + 1, hasMissed: false, news: [] };
-    // A restart also leaves a gap in the trace, but all links are then new, so no old message can seem fresh.
-    const hasResumed = before.hasWoken && event.type !== "began";
-    view.catchUp = { ...known, activeAt: event.at, isStalled: false, ...(hasResumed && { resumedAt: event.at }) };
+    const resumedAt = resumedAtAfter(view.catchUp?.resumedAt, event, before);
+    view.catchUp = { ...known, activeAt: event.at, isStalled: false, resumedAt };
     if (view.caughtUp !== undefined) view.caughtUp = undefined;
   }
   if (view.catchUp !== undefined && event.type === "final" && (event.synced || areMostLate(view))) {
@@ -41,6 +40,15 @@ export function followCatchUp(view: DraftView, event: TraceEvent, before: Before
   }
   if (event.type === "message") noteNews(view, event);
   settle(view);
+}
+
+/** Returns `resumedAt` after a sign of a lag. It is cleared once all links are new, because no old message can then arrive. */
+function resumedAtAfter(resumedAt: number | undefined, event: TraceEvent, before: Before): number | undefined {
+  // A restart also leaves a gap in the trace, but all links are then new.
+  if (before.hasWoken && event.type !== "began") return event.at;
+  // Only the first link is a sign of a lag. If it is reported right after a freeze, it may have opened during the freeze.
+  const isRelinked = event.type === "peerUp" && resumedAt !== undefined && event.at - resumedAt >= QUIET_MS;
+  return isRelinked ? undefined : resumedAt;
 }
 
 /** Whether this event ends a pause, or a freeze by the browser or the device, which leaves only a gap in the trace. */

@@ -100,7 +100,7 @@ export interface CatchUpView {
   readonly hasMissed: boolean;
   /** The time of the last sign of a lag. */
   readonly activeAt: number;
-  /** When its pause or freeze ended, if it had one. */
+  /** When its pause or freeze ended, if it had one. Cleared once all its links are newer than that. */
   readonly resumedAt?: number | undefined;
   /** True while it cannot go on, because it has no peer, or no peer sends the blocks. */
   readonly isStalled: boolean;
