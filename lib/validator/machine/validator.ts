@@ -43,8 +43,8 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   // stopped moving for this input, and the optional features (features.ts) know which blocks they need.
   pumpPruning(context);
   pumpHistory(context);
-  // A node that has just started defers submissions (mempool/hold.ts). End that hold before `admitWaiting`, so that the
-  // deferred submissions can be admitted during this same input.
+  // A node that has just started defers submitted transactions while it catches up (mempool/hold.ts). Check whether
+  // that wait is over before calling `admitWaiting`, so that the transactions can enter the mempool during this input.
   endHoldIfDue(context, node.core.tip.height > handled.height);
   admitWaiting(context);
   offerToProposer(context);

@@ -21,13 +21,17 @@ export interface Verdict {
 }
 
 /**
- * Why a message failed its checks: `checksOf` rejected it, a signature is invalid, or only its VRF proof is invalid.
+ * Why a message failed its checks:
+ * - A `Rejection`: `checksOf` refused the message before any signature was verified.
+ * - `"signature"`: a signature is invalid.
+ * - `"proof"`: only the message's VRF proof is invalid.
  */
 export type FailedCheck = Rejection | "signature" | "proof";
 
 /**
- * P5: the rejection for a VRF commitment that is based on the wrong parent block. The commitment for round 0 is sent
- * early, before the parent block is final, so even an honest sender can pick the wrong parent.
+ * P5: the reason for dropping a commitment (a round's VRF random value) that was computed from the wrong parent block.
+ * The sender is not blamed. The commitment for round 0 is sent before the parent block is final, so even an honest
+ * sender can pick the wrong parent.
  */
 export const MADE_FOR_ANOTHER = ignore("stale", "got a commitment that follows another block than the final one");
 const BAD_SIGNATURE = reject("bad-signature", "got a message whose signature or proof does not verify");
@@ -101,10 +105,11 @@ export const isMadeAhead = (message: WireMessage): boolean =>
 /**
  * P33: true if an honest peer may have based this message on a former validator set. The peer is then not blamed if the
  * message fails a check. There are two cases:
- * 1. A round-0 VRF commitment for the first height of the current set. The peer computes the commitment before the
- *    parent block is final, so it may have assumed a different parent, which did not change the set.
- * 2. Evidence for a height after the first set change. If that height was still in the future when the peer checked the
- *    evidence, the peer may have used an earlier set.
+ * 1. The message is the round-0 commitment (VRF random value) for the first height of the current set. The peer
+ *    computes it before the parent block is final. The peer may have expected another parent block, one that keeps the
+ *    former set.
+ * 2. The message is evidence of double signing, for a height after the chain's first set change. The peer may have
+ *    checked the evidence before it reached that height, and so against an earlier set.
  */
 export function mayBeOfFormerSet(node: NodeState, message: WireMessage): boolean {
   const { from } = node.table;

@@ -1,7 +1,9 @@
 /**
- * Applies a write batch to the database tables of any store. The rules are all in this module: which message wins a
- * vote slot (the record of what this validator signed for one height, round and kind), which block may follow the tip,
- * and what is deleted once a height is decided. A store only reads and writes the database tables, atomically.
+ * Applies a write batch to the database tables. Every store implementation uses this module, and itself only reads and
+ * writes the database tables, atomically. This module has all the rules:
+ * - Which message is stored in a vote slot, the record of what this validator signed for one height, round and kind.
+ * - Which block may follow the tip.
+ * - What is deleted once a height is decided.
  */
 
 import { assert } from "@/lib/base/assert";
@@ -89,8 +91,8 @@ export interface Tables {
    */
   accuse(evidence: Evidence): void;
   /**
-   * Stores a validator set change, and the resulting set. The change is from a block that the node skips as it jumps
-   * ahead to a recent final block (an anchor).
+   * Stores a validator set change and the resulting set, without the rest of the block that contains the change. Used
+   * for the blocks that the node skips when it jumps ahead to a recent final block (an anchor).
    */
   keepStep(step: SeatStep): void;
 }
@@ -135,10 +137,11 @@ export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
 }
 
 /**
- * P43: stores the revival, which is the plan to restart a stuck table. Once the revival allows voting to resume
- * (`isOpen`), the vote floor is lowered to the revival's height.
+ * P43: stores the revival, which is the plan to restart a stuck network at a given height. Once the revival allows
+ * voting to resume (`isOpen`), this function lowers the vote floor (the lowest height at which this validator may sign)
+ * to the revival's height.
  *
- * If the tip has already reached the revival's height, the floor is not lowered. A block at or above that height may
+ * If the tip has already reached the revival's height, the floor stays as it is. A block at or above that height may
  * have raised the floor on purpose, for example because this validator gave up its seat (P32).
  */
 function revive(tables: Tables, revival: Revival): void {
@@ -182,8 +185,8 @@ function refuse(tables: Tables, batch: WriteBatch): void {
 }
 
 /**
- * P12: throws unless the final blocks extend the tip as one chain. Each block's parent ID is checked, except for an
- * anchor and for the first block after skipped blocks, whose parents the store does not have.
+ * P12: throws unless the final blocks extend the tip as one chain. If the node has skipped blocks (`anchor` or
+ * `skipped` is set), the first block's parent ID is not checked, because the store does not have that parent.
  */
 function refuseBlocks(tip: TipMark | null, { anchor, skipped, blocks }: NonNullable<WriteBatch["final"]>): void {
   let parent: { readonly blockId?: BlockId | undefined; readonly height: Height; readonly logSize: number } = {
@@ -221,11 +224,11 @@ function refuseBlocks(tip: TipMark | null, { anchor, skipped, blocks }: NonNulla
 }
 
 /**
- * P25: throws if the store must not accept this genesis, which is so in either of these cases:
+ * P25: throws if the store must not accept this genesis. There are two such cases:
  * - The store already belongs to another network.
- * - The first validators made several attempts to agree on a genesis, and this validator has acknowledged a later
- *   attempt than the one that produced this genesis. As an exception (P36), the store accepts the genesis if the same
- *   write sets `forgot`, the flag that says the store may lack some of the validator's votes.
+ * - The genesis is outdated. The first validators may need several attempts to agree on a genesis, and this validator
+ *   has already acknowledged a later attempt. The store still accepts an outdated genesis if the same write sets
+ *   `forgot`, the flag that says that some of the validator's votes may be lost (P36).
  */
 function refuseGenesis(tables: Tables, signedGenesis: SignedGenesis, { promisedAttempt, forgot }: WriteBatch): void {
   const { signedGenesis: held } = tables;

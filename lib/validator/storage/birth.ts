@@ -1,7 +1,7 @@
 /**
- * P17: detects a signing key that was copied without the record of its votes. When a store is created, a hash of its
- * identity (keys and role) is written to the record `born`. If that hash is missing or does not match, the key was
- * copied on its own, or copied into another seat's store.
+ * P17: detects a signing key that was copied without the record of its votes, which could lead to double signing. A new
+ * store writes a hash of its identity (keys and role) to the record `born`. If that record is missing, the key was
+ * copied on its own. If the hash does not match, the key was copied into another validator's store.
  */
 import { type Bytes, concatBytes, equalBytes } from "@/lib/base/bytes";
 import { vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
@@ -33,8 +33,8 @@ export const retiredIdentity = (identity: Identity): Identity => ({
 });
 
 /**
- * The initial metadata records (marks) of a new store. They are written although their values are zero, so that a
- * missing record always means lost data.
+ * The metadata records (marks) with which a new store starts. Their values are zero, but they are written anyway. If
+ * one of these records is missing later, the store then knows that it has lost data.
  */
 export const FIRST_MARKS: readonly Put[] = [
   put("marks", "floor", heightRecord, 0),

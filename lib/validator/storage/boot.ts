@@ -161,12 +161,12 @@ async function withBody(reader: Reader, { blockId, header, ids }: CandidateRecor
 }
 
 /**
- * Reads two heights (see `ChainImage`):
- * - `anchor`: the height of the newest final block that the node adopted without the blocks before it.
- * - `unconfirmed`: the height up to which validator set changes may be forged.
+ * Reads two heights that are recorded when the node skips ahead to a recent final block, an anchor (see `ChainImage`):
+ * - `anchor`: the height of the newest anchor.
+ * - `unconfirmed`: the height up to which the stored validator set changes may be forgeries by former validators.
  *
- * If either record is damaged, uses the height at which the stored history begins. The lost height cannot have been
- * higher, so the substitute errs on the safe side.
+ * If a record is damaged, the height of the oldest kept block (`kept.height`) replaces it. That height is never lower
+ * than the lost one, and a height that is too high only makes the node more cautious.
  */
 async function readAnchorMarks(reader: Reader, kept: BootImage["kept"]) {
   const marks: { anchor?: Height; unconfirmed?: Height } = {};
@@ -178,8 +178,9 @@ async function readAnchorMarks(reader: Reader, kept: BootImage["kept"]) {
 }
 
 /**
- * Reads the operator's stored requests, such as a vouch for a newcomer. A damaged record is dropped. The operator can
- * notice the loss, because the dropped requests are no longer listed.
+ * Reads the stored requests of the validator's operator, for example to vouch for a node that wants to become a
+ * validator. A damaged record is dropped. The operator can notice the loss, because the dropped requests are no longer
+ * listed.
  */
 async function readRequests(reader: Reader): Promise<StoredRequests | null> {
   const requests = open("marks", "requests", requestsRecord, await reader.get("marks", "requests"));

@@ -72,10 +72,11 @@ async function isConfirmed(reader: Reader, record: Put, bytes: Bytes): Promise<b
 }
 
 /**
- * Whether a corrected tile, a stored piece of the log's Merkle tree, is valid. Two checks must pass:
+ * Whether a tile is valid after a flipped bit in it was corrected. A tile is a stored piece of the log's Merkle tree,
+ * with several rows of hashes. Two checks must pass:
  * - Hashing the tile's lowest row must reproduce its upper rows.
- * - The right edge of the tree must hash to the log root in the newest header. This confirms the tile's last hashes,
- *   which have no parent in the tile yet.
+ * - The right edge of the whole tree must hash to the log root in the newest header. This covers the last hashes of a
+ *   partly filled tile, which the first check misses because they have no parent hash yet.
  *
  * Correcting a tile matters because a pruned store may lack the transaction IDs from which to rebuild it.
  */
@@ -119,9 +120,9 @@ async function isNamedSet(reader: Reader, bytes: Bytes): Promise<boolean> {
     ["blocks", (await reader.lastKey("blocks", EVERYTHING)) ?? ""],
   ] as const) {
     const block = open(table, key, blockRecord, await reader.get(table, key));
-    // P40: a stored set also holds the table's parameters if they were amended, but the set's hash does not cover them.
-    // So `provesParams` checks them separately. Only the block that changes the set can confirm amended parameters,
-    // because that block's `seedAfter` contains their hash.
+    // P40: if the chain's parameters were amended, the stored validator set also holds the new parameters. The set's
+    // hash does not cover them, so `provesParams` checks them against the header's `seedAfter`. That field contains
+    // their hash only in the block that changed the set, so no other block can confirm amended parameters.
     if (typeof block === "object" && block.header.seatsAfter === hash && provesParams(block.header.seedAfter, params))
       return true;
   }

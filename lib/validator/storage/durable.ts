@@ -101,8 +101,9 @@ export async function openDurableStore(
     fill: async (blocks, whole) => indexAgain(index, await fillBlocks(engine, blocks, whole)),
     async usage() {
       const { usedBytes, quotaBytes } = await engine.usage();
-      // From the second call on, `usage` also allocates the disk reserve (reserve.ts), if necessary. The first call
-      // skips that step, because a starting validator should not wait for a large write.
+      // Every call of `usage` except the first also allocates the reserve, if necessary. The reserve is disk space that
+      // is set aside for votes and blocks (reserve.ts). The first call skips this large write, so as not to delay the
+      // validator's start.
       if (!wasAsked) {
         wasAsked = true;
         return { usedBytes, quotaBytes };
@@ -190,8 +191,8 @@ const commitFully = (
   });
 
 /**
- * Throws if another store object has appended blocks to the same database. This store must then append no blocks,
- * because its in-memory ID index lacks the transactions that the other store has added.
+ * Throws if another store object, such as one in another tab, has appended blocks to the same database. This store must
+ * not append after those blocks, because its in-memory index of transaction IDs lacks their transactions.
  */
 function refuseOvertaken({ tip }: Memory, height: number): void {
   const known = tip?.header.height ?? 0;
@@ -224,8 +225,8 @@ async function lookUpSubmitted(memory: Memory, batches: readonly WriteBatch[]): 
 }
 
 /**
- * Updates the ID index after these ID records were rewritten. The rewrite may have corrected the block heights of the
- * IDs, and the index may still have the old heights in memory.
+ * Updates the index of transaction IDs after backfill or a repair has rewritten these records of IDs. A rewrite can
+ * correct the block height that is recorded for an ID, and the index may still have the old height in memory.
  */
 function indexAgain(index: IdIndex, records: readonly Placed[]): void {
   for (const { first, record } of records) index.add(first, { filled: record.filled, ids: unpackIds(record.ids) });
@@ -260,8 +261,9 @@ async function rebuiltPool(engine: Engine, key: string): Promise<readonly PoolEn
 }
 
 /**
- * Returns the IDs of the pool entries that are already final within the deduplication window. An entry that became
- * final before the window is left out, and so stays in the pool: a transaction that old may be submitted again.
+ * Returns the IDs of the mempool entries that are already final, so that the caller can remove them. Only the
+ * deduplication window (the most recent part of the log) counts. A transaction that became final before the window may
+ * be submitted again, so its entry stays in the mempool.
  */
 async function finalAmong(
   { index, tip, signedGenesis }: Memory,

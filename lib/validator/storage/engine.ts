@@ -9,8 +9,8 @@ import type { KeyRange } from "./keys";
 /** The database tables. Add a new one at the end, because journal records identify each by its index in this list. */
 export const TABLES = [
   /**
-   * Marks, which are named metadata records. Examples are the signed genesis, the vote floor (the lowest height at
-   * which the validator may sign), and the promised attempt (the newest genesis draft that the validator has signed).
+   * Named metadata records, such as the signed genesis and the vote floor (the lowest height at which the validator may
+   * sign).
    */
   "marks",
   "slots",

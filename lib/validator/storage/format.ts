@@ -1,9 +1,9 @@
 /**
- * The format version of a store. It stops older software from opening a store with records that the software would
- * misread or wrongly ignore. To add such a kind of record, raise {@link STORE_FORMAT}, and write {@link needsFormat} in
- * the same database transaction as the record.
+ * The format version of a store. Software refuses to open a store whose version is higher than it knows, because it
+ * could misread or wrongly ignore the newer records. If you add a kind of record that older software must not ignore,
+ * raise {@link STORE_FORMAT}, and write {@link needsFormat} in the same database transaction as the record.
  *
- * The version is written only together with such a record. Opening a store writes no version, so that a store can be
+ * A store's version rises only when such a record is written. Opening a store writes no version, so that a store can be
  * opened even on a full disk. extras/headless/seats/sqliteEngine.ts copies the version to SQLite's `user_version`.
  */
 import type { Change, Put, Reader } from "./engine";

@@ -26,7 +26,10 @@ export interface IdIndex {
    * Returns the block height and log position of each ID's newest occurrence, or null for an ID that is not in the log.
    */
   find(ids: readonly TxId[]): Promise<(TxPlace | null)[]>;
-  /** Indexes an ID record that was appended to the log or that replaced another. `first` is its first log position. */
+  /**
+   * Indexes one stored record of transaction IDs, usually the IDs of one block. The record may be new, or may replace
+   * an earlier one. `first` is the log position of its first ID.
+   */
   add(first: number, part: LogPart): void;
   /** Removes the IDs below this log position from the index. Call this after the store has pruned them from the log. */
   dropBelow(logIndex: number): void;
@@ -43,8 +46,8 @@ const ATTEMPTS_MAX = 8;
 const BLOCKS_AT_ONCE = 64;
 
 /**
- * Opens the index, but does not load it until its first use. The index grows with the log, unlike the data that the
- * store reads at startup, so loading it here would make startup slower as the log grows.
+ * Opens the index, but does not load it until its first use. Loading takes longer as the log grows, and the store's
+ * startup time must not depend on the size of the log.
  * @param secret randomizes which bucket an ID goes to. See {@link keyMaker}.
  */
 export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdIndex {
@@ -143,8 +146,8 @@ interface Index extends Runs {
 }
 
 /**
- * The location of an ID that is indexed in memory (`Index.tail`). It has no nested objects, to save allocations: there
- * may be millions of IDs a minute.
+ * The location of an ID that is indexed in memory (`Index.tail`). The fields are flat, not nested, to save allocations,
+ * because the index may add millions of IDs a minute.
  */
 interface Placed extends TxPlace {
   /** The key of the ID record that holds this ID, which is the record's first log position. */
@@ -175,7 +178,7 @@ function place({ tail }: Index, id: TxId, placed: Placed): void {
 const cutTail = ({ tail }: Index, from: number): void =>
   tail.forEach(({ index }, id) => void (index < from && tail.delete(id)));
 
-/** Sets `index.runs`. A run is left out if all the log positions that it covers are pruned. */
+/** Sets the index's list of runs (hash tables on disk), leaving out each run whose log positions are all pruned. */
 function setRuns(index: Index, runs: readonly Run[]): void {
   index.runs = runs.filter((run) => endOf(index.shape, run) > index.from);
 }
@@ -232,8 +235,8 @@ async function grow(index: Index): Promise<void> {
 }
 
 /**
- * Returns the last four runs (hash tables on disk) if they should be merged now. They must have the same level (size),
- * and together they must cover exactly the log positions of one run of the next level.
+ * Returns the last four runs (hash tables on disk) if they should be merged now. The four must have the same level
+ * (size). They must also be aligned: for example, runs 4 to 7 of a level can be merged, but runs 5 to 8 cannot.
  *
  * If the store has pruned, the merged run must also cover at most a quarter of the log that is still stored. Pruning
  * can drop only whole runs, so a larger run would keep many pruned IDs on disk.

@@ -1,4 +1,7 @@
-/** P19: decides which nodes may submit transactions to a table that has the parameter `submitters`. */
+/**
+ * P19: decides which nodes may submit transactions. If the table (the network) sets the parameter `submitters`, a list
+ * of keys, only validators and the holders of those keys may submit. Without the parameter, every node may submit.
+ */
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";

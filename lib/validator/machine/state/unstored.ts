@@ -46,9 +46,10 @@ export const storedLogSize = ({ writes, latest }: Unstored, logSize: number): nu
   writes === 0 ? logSize : (latest.at(-writes)?.first ?? 0);
 
 /**
- * Adds to the result of a store lookup the transactions that the store may have missed, because their final blocks were
- * still being written. `places` is that result: the height and log position of each ID, or null. If an ID is in the log
- * more than once, its latest position is returned (P20).
+ * Completes the result of a store lookup, which may have missed transactions whose final blocks were still being
+ * written. If an ID is in the log more than once, returns its latest position (P20).
+ * @param places the store's result for each of `ids`: the block height and log position, or null if the ID was not
+ *   found
  */
 export function withUnstored(
   { latest }: Unstored,

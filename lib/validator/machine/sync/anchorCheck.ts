@@ -3,9 +3,11 @@
  * downloading the earlier blocks. The functions here do not verify signatures, but return the signature checks for the
  * runtime to perform.
  *
- * A response contains either validator set changes ("steps") or the anchor. The anchor comes in three parts: the block,
- * the right edge of the log's Merkle tree before that block, and a later certified header. That header proves that the
- * block is at least a whole deduplication window old.
+ * A response contains either validator set changes ("steps") or the anchor. The anchor comes in three parts:
+ * - The block itself.
+ * - The right edge of the transaction log's Merkle tree before the block. The node needs these hashes to extend the
+ *   log.
+ * - A later header with its certificate. It proves that the anchor is at least one deduplication window old.
  */
 import { validateCertificate, votesIn } from "@/lib/protocol/chain/certificate";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
@@ -34,8 +36,9 @@ export interface Checked {
 }
 
 /**
- * Returns the configuration with the validator set that decides `height`. `steps` are the set changes that the peer has
- * sent. The set comes from the last change below `height`, or from the node's own sets if there is no such change.
+ * Returns the chain configuration with the validator set that decides `height`. `steps` are the set changes that the
+ * peer has sent, and the last one below `height` gives the set. If none is below `height`, uses the set that the node
+ * already knows for that height.
  */
 function tableWith(node: NodeState, steps: readonly SeatStep[], height: Height): ChainConfig {
   const step = steps.findLast(({ header }) => header.height < height);
@@ -91,10 +94,11 @@ export function checkAnchor(
   if (error !== undefined) return error;
   if (header.seatsAfter !== tableWith(node, steps, header.height + 1).setHash)
     return reject("wrong-set", `got block ${header.height} as an anchor, without the change that it makes`);
-  // If the anchor block changes the validator set, check that the peer has omitted no earlier change from `steps`. The
-  // anchor's change transaction names the set that it replaces. That set must be the one that `steps` give for the
-  // anchor's height. No other check would reveal an omission. The anchor's header names only the next set, and its
-  // certificate still verifies if the omitted change did not affect the signers.
+  // If the anchor block itself changes the validator set, check that the peer has left no earlier change out of
+  // `steps`. The anchor's first transaction names the set that it replaces (`before`). That must be the set that
+  // `steps` lead to.
+  // The other checks can miss an omitted change. The anchor's header names only the new set, and the anchor's
+  // certificate still verifies if the omitted change replaced none of the signers.
   if (header.seatsAfter !== table.setHash && changeIn(body[0])?.change.before !== table.setHash)
     return reject("wrong-set", `got block ${header.height} as an anchor, without the change before it`);
   // The anchor must be at least one deduplication window older than the peer's tip. The node gets no transaction IDs
@@ -122,14 +126,14 @@ export function checkAnchor(
 }
 
 /**
- * P34: decides whether an anchor whose signatures are valid is on the node's chain. The signatures alone do not prove
+ * P34: decides whether an anchor (a recent block to start from) is on the node's chain. Valid signatures do not prove
  * this, because former validators can sign a chain of their own. The node therefore compares the anchor with the
- * ancestry: the block IDs that lead to its trusted checkpoint (checkpoint.ts).
+ * ancestry: the IDs of the blocks that lead to its trusted checkpoint (checkpoint.ts).
  * @returns a rejection, or one of these strings:
- * - `"ours"` if the anchor is on the chain.
- * - `"unconfirmed"` if the anchor is on the chain, but the node lacks the headers that lead to the last set change
- *   before the checkpoint.
- * - `"unknown"` while the node lacks the headers that it needs to decide.
+ * - `"ours"`: the anchor is on the chain.
+ * - `"unconfirmed"`: the anchor is on the chain, but the last validator set change before the checkpoint may be forged.
+ *   The node has not yet downloaded the headers that link that change to the checkpoint.
+ * - `"unknown"`: the node cannot decide until it has downloaded more headers.
  */
 export function judgeAnchor(
   node: NodeState,
@@ -162,10 +166,12 @@ export function judgeAnchor(
 }
 
 /**
- * P34: true if the block that contains this validator set change is known to be on the node's chain. Call this only for
- * a change that came with an anchor, and only after finding that anchor to be on the chain. A change at or above the
- * checkpoint then needs no further proof. For a change below the checkpoint, the block must be a known ancestor of the
- * checkpoint, because former validators can sign a different block that results in the same set.
+ * P34: true if this validator set change is known to be on the node's chain, and so is not a forgery by former
+ * validators. The change must have come with an anchor (a recent block to start from) that {@link judgeAnchor} has
+ * accepted.
+ * - A change at or above the trusted checkpoint needs no further proof.
+ * - A change below the checkpoint must be in a known ancestor block of the checkpoint. It is not enough that the change
+ *   results in the right set, because former validators can sign a different block with the same result.
  */
 export const isConfirmed = ({ checkpoint, catchUp }: NodeState, { certificate }: SeatStep): boolean =>
   certificate.height >= (checkpoint?.height ?? 0) ||

@@ -66,10 +66,11 @@ const sizeOf = (span: Span | null): number => (span === null ? 0 : span.until - 
 /**
  * True while backfill must wait, so that it does not compete with the Ethereum executor's download of a state snapshot.
  * Backfill does not wait in two cases:
- * - The node is a validator. It may have to publish decryption shares for sealed transactions in skipped blocks (P38).
- * - The node has failed to fetch a skipped block that a client wants to read. The block's certificate may be from
- *   former validators, which is not enough to trust the block. Only backfill can then authenticate the block, by
- *   following parent IDs down from a stored block (P34).
+ * - The node is a validator. The skipped blocks may contain sealed (encrypted) transactions, for which the validator
+ *   must publish its decryption shares (P38).
+ * - A client wants to read a skipped block, and the attempt to fetch it directly has failed. The cause may be that
+ *   former validators signed the block, so that the node cannot trust its certificate. Only backfill can authenticate
+ *   such a block, by following parent IDs down from a stored block (P34).
  */
 export function yieldsToExecutor({ node: { execution, core, history }, now }: Context): boolean {
   if (execution === undefined || execution.isReady || core.seat !== null) return false;
@@ -130,16 +131,17 @@ export function onBackfilled(context: Context, job: Job, got: number | null): vo
     const wanted = task.until - task.from;
     const fitting = Math.ceil(RESPONSE_BYTES / Math.max(1, blockBytes));
     if (got >= Math.min(wanted, fitting)) backfill.count = Math.min(RANGE_BLOCKS_MAX, 2 * backfill.count, fitting);
-    // Only the last few of the requested blocks did not arrive. The peer may have no certificate for them, and a
-    // response must end with a certificate. So request `beyond` extra blocks next time, to reach a later certificate.
+    // Only the last few of the requested blocks did not arrive. A peer must end its response at a block for which it
+    // has a certificate, and it may have none for those blocks. So extend the next request by `beyond` later blocks,
+    // one of which should have a certificate.
     else if (backfill.beyond === 0 && wanted - got < PROOF_BLOCKS_MAX) backfill.beyond = PROOF_BLOCKS_MAX;
     // The response was cut short for another reason, so request fewer blocks next time.
     else if (got > 0) backfill.count = got;
     else if (wanted > 1) backfill.count = 1;
     else {
-      // No peer had the newest missing block, so download the oldest missing blocks instead for the next `RETRY_MS`.
-      // Count that period from the start of the next job (`dueMs`), not from now. If this job waited for unresponsive
-      // peers, the pause before the next job can be longer than `RETRY_MS`, and would use up the whole period.
+      // No peer had the newest missing block, so switch to downloading the oldest missing blocks for a period of
+      // `RETRY_MS`. The period starts with the next job (`dueMs`). If it started now, it could be over before that job
+      // begins, because the pause between jobs is long after a job that has waited for unresponsive peers.
       backfill.upwardsUntilMs = backfill.dueMs + RETRY_MS;
       backfill.refusedBy = job.asked.filter((peer) => !job.awaited.has(peer));
       backfill.lackedBy = candidates.flatMap((peer) => node.peers.get(peer)?.key ?? []);
@@ -173,7 +175,8 @@ function onMissingUnserved(context: Context, { awaited }: Job): void {
   const [peers, validators] = [neighbours(context), seatedPeers(context)];
   const hasPrunedAll = (peer: PeerId): boolean => hasPruned(joining, peer, missing.until - 1);
   // A peer that responded without the blocks counts as lacking them, even if it has not pruned them. The peer may have
-  // skipped the same blocks as this node, and the two nodes must not wait for each other.
+  // skipped the same blocks as this node. If it did not count, each of the two nodes would wait for the other to supply
+  // the blocks.
   const lacks = (peer: PeerId): boolean => hasPrunedAll(peer) || (refusedBy.includes(peer) && !awaited.has(peer));
   const seemsLost = peers.some(hasPrunedAll) && (validators.every(lacks) || validators.filter(lacks).length > table.f);
   backfill.lackedSinceMs = seemsLost ? (backfill.lackedSinceMs ?? nowMs) : null;
@@ -186,8 +189,9 @@ function onMissingUnserved(context: Context, { awaited }: Job): void {
   // honest. The only validator of a table is exempt, because it has no other validator to ask.
   const isOnlyValidator = core.seat !== null && table.validators.length === 1;
   const isLost = isOnlyValidator ? hasWaited : isLacked && validators.length > table.f;
-  // Reporting the loss takes less evidence than pruning the history (`isLost`). An observer might never have links to
-  // more than f validators, so an observer needs a link to only one validator to report the loss.
+  // Report the loss in the trace even in some cases where `isLost` is false and the node prunes nothing. For example,
+  // an observer reports the loss if it is connected to just one validator, because it may never be connected to more
+  // than f.
   const hasEnoughLinks = core.seat === null && validators.length > 0;
   const isReported = isLost || (isLacked && hasEnoughLinks) || validators.filter(hasPrunedAll).length > table.f;
   if (isReported && !backfill.isReportedPruned) {

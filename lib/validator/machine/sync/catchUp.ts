@@ -83,9 +83,10 @@ function awaitsTransactions({ node: { core, sync, blocks, mempool }, now }: Cont
 }
 
 /**
- * P42: makes sync request the decided block from the signers of its certificate. Applies only if this validator still
- * lacks the block, and the block may remove this validator from the validator set. Peers that have finalized the
- * removal treat this validator as a former one, and serve it the block only through sync (`wantRange`).
+ * P42: lets a validator download the block that removes it from the validator set. Peers that have finalized the
+ * removal no longer treat it as a validator, and serve it the block only through sync (`wantRange`). So if this
+ * validator lacks the decided block, and the block may change the set, this function makes sync request the block from
+ * the signers of its certificate.
  *
  * Call this function whenever the node repeats a request for the block or its transactions.
  */
@@ -204,12 +205,12 @@ function open({ node }: Context, range: Range | Outline): Opened | Rejection {
 }
 
 /**
- * Validates the skipped part of an outline. An outline has the header and body of its last block, but only the
- * transaction IDs of the earlier blocks.
+ * Validates the skipped part of an outline. An outline is a sync response that has the header and body of its last
+ * block, but only the transaction IDs of the earlier blocks.
  *
- * Returns those IDs, and a placeholder for the last block's parent. Validating the last block requires its parent,
- * which was not downloaded, so the placeholder is derived from the last block's header. That is safe, because the node
- * later verifies the header against a finality certificate.
+ * Returns those IDs, and a `tip` that stands in for the last block's parent. The caller needs a parent to validate the
+ * last block, but the real parent was not downloaded. The stand-in takes its height and ID from the last block's own
+ * header. Trusting that header is safe, because the node later verifies it against a finality certificate.
  */
 function skip(
   { core: { tip }, sync: { landmark } }: NodeState,
@@ -234,12 +235,13 @@ const idsIn = ({ skipped, blocks }: Content): TxId[] => [
 ];
 
 /**
- * P20: returns, for each ID of {@link idsIn}, the log position at which its deduplication window starts. A window is
- * normally measured back from the first transaction of the ID's block.
+ * P20: returns the log position at which the deduplication window starts, for each transaction ID in the downloaded
+ * range (in the order of {@link idsIn}). A transaction must not repeat an ID in its window. The window is normally
+ * measured back from the first transaction of the same block.
  *
- * For an ID in a skipped block, the window is measured back from the ID itself, because this node cannot verify where
- * the block begins. Such a window never starts earlier than the true window, so it finds no false duplicate, and a
- * valid chain is never rejected.
+ * If the block was skipped, this node has only its IDs, and cannot verify where the block begins. The window is then
+ * measured back from the transaction itself. This may start the window too late, but never too early, so the node never
+ * rejects a valid chain.
  */
 function windowStarts({ table: { params } }: NodeState, { skipped, blocks }: Content): number[] {
   const startOf = ({ header }: Assembled): number => header.logSize - header.txCount;
@@ -327,9 +329,9 @@ function finish(context: Context, applying: Applying): void {
     certificate?.blockId === blocks[i]?.blockId ? certificate : null,
   );
   const last = present(certificates.at(-1), "the certificate of a verified range");
-  // P43: if the validators abandoned this range's branch when they revived the table, stop syncing from the peer. Do
-  // not report the peer as faulty, because that would close the link. The peer needs the link to learn that its branch
-  // was abandoned.
+  // P43: a revival (the restart of a stuck network) can abandon a branch of the chain. If these blocks are on such a
+  // branch, stop syncing from the peer. Do not report the peer as faulty, because that would close the connection. The
+  // peer needs the connection to learn that its branch was abandoned.
   if (isGivenUp(node.core, last)) {
     ban(node.sync, peer);
     return pumpSync(context);

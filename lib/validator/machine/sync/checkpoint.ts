@@ -13,13 +13,17 @@ import { type Context, neighbours, sendTo } from "@/lib/validator/machine/state/
 import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
-/** Returns the ancestry if it is incomplete, meaning that it does not yet reach down to the tip; otherwise null. */
+/**
+ * Returns the ancestry (the block IDs from the trusted checkpoint downwards) while it is still being downloaded.
+ * Returns null once the ancestry reaches down to the node's tip, or if there is no ancestry.
+ */
 export const openAncestry = ({ core, catchUp }: NodeState): Ancestry | null =>
   catchUp.ancestry !== null && catchUp.ancestry.lowest.height > core.tip.height ? catchUp.ancestry : null;
 
 /**
- * Runs after every input. Requests the next headers below the checkpoint. Once the node has reached the checkpoint and
- * backfilled all skipped blocks, frees the ancestry (the block IDs learned from those headers).
+ * Runs after every input, and requests the next page of headers below the trusted checkpoint. The block IDs from those
+ * headers are kept in `ancestry`. This function frees them once the node has reached the checkpoint and has backfilled
+ * all skipped blocks.
  */
 export function pumpAncestry(context: Context): void {
   const { node, now } = context;

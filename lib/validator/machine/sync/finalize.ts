@@ -81,10 +81,10 @@ export function writeFinal(
     "P34: a known ancestor",
   );
   node.finalized.writing = writing;
-  // `steps` is set only if the block is an anchor: the node skips all earlier blocks, and starts its history at this
-  // block. To detect duplicate transactions, the node needs a whole deduplication window of IDs (see `hasWindow`), so
-  // it must first sync the IDs that follow the anchor. Those IDs fill the window, because an anchor is at least one
-  // window behind the tip of the peer that sent the anchor.
+  // `steps` is set only if the block is an anchor, which means that the node skips all earlier blocks. Record that the
+  // stored history now starts at this block. The node cannot detect duplicate transactions until it has synced a whole
+  // deduplication window of IDs after the anchor (see `hasWindow`). That many IDs exist, because the node accepts only
+  // an anchor that is at least one window old.
   if (writing.steps !== undefined)
     node.kept = { height: last.header.height, logIndex: last.header.logSize - last.header.txCount };
   push(context, writing, certificate, { type: "final", tip: tipOf(last.header, last.blockId), certificate }, beside);
@@ -104,12 +104,12 @@ function push(
     return Object.assign({}, block, { certificate: certified ? certificate : (beside[i] ?? null), certified });
   });
   const { skipped, steps, grown, set } = writing;
-  // List only the set changes before the anchor. If the anchor block itself changes the set, the store records that
-  // change as it does for any other final block.
+  // When the node skips ahead to a recent block (an anchor), `steps` lists the validator set changes up to that block.
+  // Leave out a change in the anchor block itself, because the store records it as it does for any other final block.
   const earlier = steps?.filter(({ header }) => header.height < last.header.height);
-  // P34: a set change that removes this validator disables its voting permanently. If the node is skipping ahead to an
-  // anchor, only the skipped changes at or above its trusted checkpoint count, because former validators may have
-  // forged the earlier ones.
+  // P34: `proven` holds the skipped validator set changes that the node can trust: those at or above its trusted
+  // checkpoint. Former validators may have forged the earlier ones. A change that removes this validator disables its
+  // voting permanently, so the check below must not act on a forged change.
   const proven = steps?.filter(({ header }) => header.height >= (node.checkpoint?.height ?? 0)) ?? [];
   const newest = steps?.at(-1);
   const isReplacedByAny = [set, ...proven].some((next) => isReplaced(node, next));
@@ -125,9 +125,9 @@ function push(
         ...(set?.from === last.header.height + 1 ? { set } : {}),
       },
       ...(steps === undefined ? {} : { expired: expiredAtAnchor(node) }),
-      // P17: a validator that has lost its stored votes must recover before it votes again. If the validator set
-      // changes during that recovery, the recovery must start over. Store the `forgot` flag in the same write as the
-      // change, so that the new recovery also happens after a crash.
+      // P17: a validator that has lost its stored votes must run a recovery before it votes again, and must start that
+      // recovery over if the validator set changes. The stored flag `forgot` makes a restarting validator run the
+      // recovery. Write the flag together with the set change, so that a crash cannot skip the new recovery.
       ...(set !== null && isAwaitingFloor(node.core, node.table) ? { forgot: true } : {}),
       voteFloor: isReplacedByAny ? NEVER : last.header.height + 1,
     },
@@ -208,17 +208,17 @@ function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: 
 
 function settleSet(context: Context, before: ChainConfig, steps: Writing["steps"], last: FinalityCertificate): void {
   const { node, features } = context;
-  // P22: request the chain's newest blocks again. This node now knows a newer validator set, so it may be able to
-  // verify a certificate that it could not verify before.
+  // P22: make sync request the chain's newest blocks again, which the UI shows during catch-up (newest.ts). With the
+  // new validator set, this node may be able to verify a certificate that it could not verify before.
   node.sync.newest = null;
   if (ageGoal(node.sync, before.q - before.f, last, steps?.length))
     trace(context, { type: "behind", by: node.sync.goal - last.height });
   for (const { onSetChanged } of features) onSetChanged?.(context, before);
   trace(context, { type: "seated", from: node.table.from });
   const step = steps?.at(-1);
-  // P34: report the checkpoint to put into the table's invitation URL. Normally that is the block of the newest set
-  // change. If that block is not known to be on this node's chain, former validators may have forged it. In that case,
-  // report the checkpoint that this node itself was given.
+  // P34: report a checkpoint for the URL with which new nodes join the network. A checkpoint is a block that those
+  // nodes will trust. Normally it is the block of the newest validator set change. If former validators may have forged
+  // that block (`isConfirmed` is false), report the checkpoint that this node itself was given.
   const given = step !== undefined && !isConfirmed(node, step) ? node.checkpoint : null;
   const { height, blockId } = given ?? step?.certificate ?? last;
   if (isPrunable(node.table.params)) trace(context, { type: "checkpoint", height, blockId });

@@ -75,8 +75,8 @@ function onDamaged(context: Context, height: Height): void {
 }
 
 /**
- * Clears `timerMs` if the timer that has fired is the current one. A timer that was replaced by a newer one still
- * fires, and is ignored.
+ * Handles the history fetcher's timer. `timerMs` is the due time of the newest timer, and is cleared only when that
+ * timer fires. Older timers are not cancelled, so they still fire, and are ignored.
  */
 export function onHistoryTimer({ history }: NodeState, atMs: number): void {
   if (history.timerMs === atMs) history.timerMs = null;

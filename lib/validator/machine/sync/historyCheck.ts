@@ -66,8 +66,8 @@ export function compareWithStore(
 }
 
 /**
- * P34: true if the block cannot be a forgery by former validators. Call only if the next block is not stored. A stored
- * next block settles the question with its parent ID.
+ * P34: true if the downloaded block is known to be genuine, and not a forgery by former validators. This check is for a
+ * block whose successor is not stored. If the successor is stored, the caller checks the successor's parent ID instead.
  */
 function isAuthentic(node: NodeState, block: FinalBlock): boolean {
   const { blockId, header, certificate } = block;

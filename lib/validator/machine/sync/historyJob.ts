@@ -22,14 +22,16 @@ import { onReviewed, reviewLater } from "./review";
 /** How long a peer may take to respond before the next peer is asked. */
 export const RESPONSE_TIMEOUT_MS = 10_000;
 /**
- * The maximum response timeout. After a slow response, the timeout grows up to this value. The fetcher uses the maximum
- * at once in two cases: there is only one peer to ask, or the peers seem to lack the blocks and backfill may soon give
- * up.
+ * The longest time that the fetcher waits for one peer's response. The timeout normally grows towards this value only
+ * after a slow response. The fetcher uses the full value from the start in two cases:
+ * - There is only one peer to ask.
+ * - Backfill may soon give up on the requested blocks, because the peers seem to lack them.
  */
 const SLOW_TIMEOUT_MS = 30_000;
 /**
- * The fetcher ranks peers by their response time per block, and asks the fastest first. This value is the time assumed
- * for a peer that has not been measured yet. It is also the penalty added for an incomplete response.
+ * The response time per block that the fetcher assumes for a peer that it has not measured yet. The fetcher ranks peers
+ * by this time, and asks the fastest first. If a peer sends fewer blocks than requested, the same value is added to its
+ * measured time as a penalty.
  */
 const UNKNOWN_COST_MS = 100;
 /**
@@ -168,8 +170,9 @@ function onUnserved(context: Context, job: Job): void {
 function giveUpOn(context: Context, job: Job, peer: PeerId): void {
   const { node } = context;
   if (node.peers.has(peer)) node.history.costs.set(peer, costOf(node, peer) + RESPONSE_TIMEOUT_MS);
-  // The current peer (`turn`) is the one that was asked most recently. If it has failed, ask the next peer. If the
-  // useless response came late from an earlier peer, keep waiting, because the current peer must get its full timeout.
+  // `turn.peer` is the peer that was asked most recently. If that is the peer that has failed, ask the next one.
+  // Otherwise the failure is a late, useless response from a peer that was asked earlier. In that case, go back to
+  // waiting for `turn.peer`, which must get its full timeout.
   const { turn, held } = job;
   if (turn === null || turn.peer === peer) return askNextPeer(context, job);
   [job.stage, job.held] = [turn, null];
@@ -243,9 +246,9 @@ function accept(context: Context, job: Job, { peer, tookMs, blocks: all }: Check
 function onStored(context: Context, job: Job, blocks: readonly FinalBlock[]): void {
   const { task } = job;
   const until = task.type === "newest" ? task.until : lastOf(blocks).header.height + 1;
-  // Schedule verification of the certificates that were just stored, and of the few blocks before `task.from`. Such an
-  // earlier block may be proven final only by a later block's certificate, and this write may have replaced that
-  // certificate with an unverified one.
+  // Schedule a background check of the unverified certificates that were just stored. Include the few blocks before
+  // `task.from`, because they may have lost their proof of finality. A block can be proven by a later block's
+  // certificate, and this write may have replaced that certificate with an unverified one.
   if (blocks.some(({ certified }) => !certified))
     reviewLater(context, { from: Math.max(1, task.from - PROOF_BLOCKS_MAX + 1), until });
   if (task.type === "newest") readMissing(context);

@@ -1,8 +1,9 @@
 /**
- * P22: lets a node join a table in bounded time, however long the chain is (genesis version 3). The node asks one peer
- * for the validator set changes that it has missed, and then for an anchor: a block just before the deduplication
- * window of the peer's tip. The node restarts its log at that block, and catchUp.ts downloads the later blocks.
- * anchorCheck.ts checks the responses, and lib/protocol/sync/anchoring.ts chooses the peer.
+ * P22: lets a node join a network in bounded time, however long the chain is (genesis version 3). The node asks one
+ * peer for the validator set changes that it has missed, and then for an anchor. An anchor is a final block that lies
+ * at least one deduplication window (the recent transactions that a new block must not repeat) behind the peer's tip. The node
+ * restarts its log at the anchor, and catchUp.ts downloads the later blocks. anchorCheck.ts checks the responses, and
+ * lib/protocol/sync/anchoring.ts chooses the peer.
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -30,8 +31,9 @@ import { checkAnchor, checkSteps, judgeAnchor } from "./anchorCheck";
 import { writeFinal } from "./finalize";
 
 /**
- * A placeholder height that marks a `verifyRange` effect as the signature check of a `wantAnchor` response. It cannot
- * be confused with the start of a real range of blocks, because no range starts at height 0.
+ * A special value for `from` in a `verifyRange` effect. That effect normally verifies the signatures of a range of
+ * blocks that starts at height `from`. With this value, it verifies those of a `wantAnchor` response. The two uses
+ * cannot be confused, because no range starts at height 0.
  */
 export const ANCHOR_CHECK: Height = 0;
 /**
@@ -40,10 +42,12 @@ export const ANCHOR_CHECK: Height = 0;
  */
 const HOLD_MS = 2_000;
 /**
- * The extra time that the node gives ordinary sync before it skips to an anchor (see {@link wantedFrom}). It applies if
- * too few validators confirm that they have pruned the next block, because the peer that reported the pruning may then
- * be lying. The value is twice the longest request timeout, so that a slow validator can still deliver the block. An
- * unresponsive validator delays the node by no more than this time.
+ * The extra time that the node waits before it skips ahead to an anchor, if too few validators confirm that they have
+ * pruned the node's next block (see {@link wantedFrom}). A peer that claims to have pruned the block may be lying, and
+ * another validator may still deliver the block through ordinary sync.
+ *
+ * The value is twice the longest request timeout, which is enough for a slow validator. An unresponsive validator
+ * delays the node by no more than this time.
  */
 const UNCONFIRMED_MS = 160_000;
 
@@ -99,10 +103,10 @@ export const awaitsAnchor = ({ node: { joining, core }, now }: Context): boolean
   joining.attempt !== null && core.tip.height === 0 && now.monotonicMs < (joining.holdUntilMs ?? 0);
 
 /**
- * Returns the smallest log size that an anchor must have for the node to adopt it at once, without first trying
- * ordinary sync. Adopting an anchor discards the node's history and expires its pending transactions. If the node would
- * lose too much in this way, the result is null.
+ * Decides when the node may skip ahead to an anchor (a recent block) at once, without first trying ordinary sync.
+ * Skipping has a cost: it discards the node's history, and expires its pending transactions.
  * @param atMs the time at which the age of the node's tip is measured
+ * @returns the log size that the anchor must have reached, or null if the node must try ordinary sync first
  */
 function eagerFrom({ sync, core, table, pool, retention, kept, execution }: NodeState, atMs: number): number | null {
   const { logSize, timestampMs } = core.tip;
@@ -118,8 +122,8 @@ function eagerFrom({ sync, core, table, pool, retention, kept, execution }: Node
   // history is that short if the node has only just joined, or if the chain was still short when the node was last
   // online.
   if (logSize - kept.logIndex <= 2 * window) return logSize + window;
-  // A node that prunes (`retention.entries`) may skip to an anchor if it would lose its present history anyway, by
-  // pruning that history while it synced block by block to the peer's tip.
+  // A node that prunes keeps about `retention.entries` recent log entries. If it is far enough behind, syncing block
+  // by block would end with all of its present history pruned anyway, so it may skip to an anchor.
   return retention.entries === null ? null : logSize + Math.max(window, retention.entries - window);
 }
 
@@ -135,8 +139,9 @@ function wantedFrom(context: Context): number | null {
   const { joining, core } = node;
   if (needsEveryBlock(node)) return null;
   const isPruned = [...joining.prunedBelow.keys()].some((peer) => hasPruned(joining, peer, core.tip.height + 1));
-  // During a trial (the period in which ordinary sync can still deliver the blocks), most nodes request no further
-  // anchor. A gateway (`IN_ORDER`) keeps requesting anchors, so that it can pick the newest one that any peer has.
+  // While the node gives ordinary sync a last chance before skipping (`trial`), it requests no further anchor. The
+  // exception is a node that must fetch every block (`IN_ORDER`), such as a gateway. That node keeps requesting
+  // anchors, so that it can pick the newest one that any peer has.
   const isDue = node.sync.wholeUntil === IN_ORDER || now.monotonicMs >= (joining.trial?.untilMs ?? 0);
   return isPruned && isDue ? core.tip.logSize : eagerFrom(node, now.wallMs);
 }
@@ -155,9 +160,9 @@ function isPruningConfirmed(context: Context): boolean {
 }
 
 /**
- * True if the node feeds a gateway's archive and already has blocks. Such a node must not skip ahead to a recent block
- * (an anchor), because an archive must have no gap. An empty archive may start at an anchor, if no peer has the oldest
- * blocks.
+ * True if the node needs a chain without gaps (`IN_ORDER`), as a gateway or a replica does, and already has blocks.
+ * Such a node must not skip ahead to a recent block (an anchor). While it has no blocks, it may still start at an
+ * anchor, if no peer has the oldest blocks.
  */
 const needsEveryBlock = ({ sync, core }: NodeState): boolean => sync.wholeUntil === IN_ORDER && core.tip.height > 0;
 
@@ -171,7 +176,7 @@ function reportIfPruned(context: Context): void {
   const peers = [...sync.heads.keys()];
   if (joining.toldPruned === next || !peers.every((peer) => hasPruned(joining, peer, next))) return;
   // Require the validators to confirm the pruning too. The check above covers only the peers that claim to be ahead.
-  // Those peers may all be faulty, and this node may in fact be up to date.
+  // All of those peers may be lying, while this node is in fact up to date.
   if (!isPruningConfirmed(context)) return;
   joining.toldPruned = next;
   const firstKept = Math.min(...peers.map((peer) => joining.prunedBelow.get(peer) ?? next));
@@ -216,8 +221,8 @@ export function onAnchorVerified(context: Context, valid: boolean): void {
 
 /**
  * Restarts the log at the anchor (the recent block that a peer has sent), if the node still wants to skip to it.
- * @param needsHeaders true if the node lacks the headers that would show whether a validator set change is forged
- * (P34). The node then first tries to download those headers.
+ * @param needsHeaders true if one of the peer's validator set changes may be forged, and the node needs more headers to
+ *   check it (P34). The node then postpones the skip, to leave time for downloading those headers.
  */
 function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHeaders: boolean): void {
   const { block, certificate, grown, head } = opened;
@@ -236,9 +241,9 @@ function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHe
     const { trial } = node.joining;
     trial.anchorHeight = Math.max(trial.anchorHeight, height);
     if (now.monotonicMs < trial.untilMs + (isPruningConfirmed(context) ? 0 : UNCONFIRMED_MS)) return;
-    // A gateway adopts only the newest anchor that it has seen while it waited for ordinary sync (`trial`). A faulty
-    // peer could send an anchor so old that no other peer still has the next block. The gateway would then depend on
-    // that peer, because a gateway can adopt an anchor only once.
+    // A gateway (`IN_ORDER`) can skip to an anchor only once, so it accepts only the newest anchor that it has seen
+    // while waiting (`trial`). An older anchor could be a trap: if all other peers have pruned the blocks after it, the
+    // gateway would depend on the peer that sent it.
     if (node.sync.wholeUntil === IN_ORDER && height < trial.anchorHeight) return;
   }
   const steps = attempt.steps.filter(({ header }) => header.height <= height);

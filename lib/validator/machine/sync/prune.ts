@@ -29,9 +29,9 @@ const SLACK = 1 / 4;
 const STEP = 1 / 16;
 
 /**
- * The number of heights after which the node retries pruning while an optional feature still needs old blocks (a hold).
- * Some features do not report when their hold ends (`Hold.isReported` is false), so the node must poll, even if the log
- * has not grown. It polls only while such a hold starts more than `HELD_HEIGHTS` below the tip.
+ * How often, in heights, the node retries pruning while an optional feature holds it back by still needing old blocks.
+ * Some features do not report when they release the blocks (`Hold.isReported` is false), so the node must poll, even if
+ * the log has not grown. The node polls only if such a feature needs a block more than `HELD_HEIGHTS` below the tip.
  */
 const HELD_HEIGHTS = 16;
 
@@ -78,9 +78,11 @@ const lowest = (holds: readonly Hold[], isReported?: boolean): Height =>
   Math.min(...holds.filter((hold) => hold.isReported === (isReported ?? hold.isReported)).map(({ from }) => from));
 
 /**
- * Returns the reasons why the node keeps more history than its retention setting asks for. Returns an empty list while
- * the excess is at most two pruning steps (`STEP`). A feature that needs old blocks is listed only once pruning has
- * come close to the first of those blocks. Until then, that feature is not what stops the pruning.
+ * Returns the reasons why the node keeps more history than its retention setting asks for. Returns an empty list if the
+ * excess is at most two pruning steps (`STEP`).
+ *
+ * An optional feature that needs old blocks is listed only if it is what stops the pruning. That is the case once the
+ * node has pruned almost up to the oldest block that the feature needs.
  */
 export function whyNotPruning(context: Pick<Context, "node" | "features">): string[] {
   const { retention, kept, joining, table, core } = context.node;
@@ -94,13 +96,13 @@ export function whyNotPruning(context: Pick<Context, "node" | "features">): stri
 }
 
 /**
- * Gives up on backfilling skipped blocks that no peer has any more. These lost blocks directly follow the node's first
- * stored block, its anchor. This function prunes the anchor, so that the node's history begins after the lost blocks
- * and has no gap.
+ * Gives up on backfilling blocks that no peer has any more. The node's history then consists of its anchor (the block
+ * at which it joined), a gap of lost blocks, and the later blocks. This function prunes the anchor, so that the history
+ * begins after the gap.
  *
- * Blocks can be lost if the anchor was unusually old: the peer that sent the anchor had kept it only for an optional
- * feature (`keepFrom`). The peers' safety margin (`SLACK`) does not reach back that far, so the peers may prune the
- * blocks after the anchor before this node has backfilled them.
+ * Such a gap can arise if the anchor was unusually old, because the peer that sent it had kept it only for an optional
+ * feature (`keepFrom`). The peers keep a safety margin of blocks for joining nodes (`SLACK`), but it does not reach
+ * back that far. They may therefore prune the blocks after the anchor before this node has backfilled them.
  */
 export function pruneLostBlocks(context: Context, { from, until }: Span): void {
   const { retention, kept, table, core } = context.node;
