@@ -22,8 +22,8 @@ export interface Admission {
    */
   readonly turns: Map<ClientId | null, RequestId[]>;
   /**
-   * The requests that their clients have withdrawn. The node refuses such a request as soon as the request would have
-   * to wait for room in the mempool.
+   * The requests whose clients have stopped waiting (after a disconnect or a timeout). The node still accepts the
+   * transactions of these requests while the mempool has room. If the mempool is full, the node refuses them at once.
    */
   readonly withdrawn: Set<RequestId>;
   /** The IDs of this node's own validator set changes whose store lookup is in progress. */
@@ -33,14 +33,15 @@ export interface Admission {
   /** The number of store lookups in progress. */
   lookUps: number;
   /**
-   * The number of store lookups that must finish before the node next writes submissions to disk. A lookup checks
-   * whether a request's transactions are already final. Waiting for the lookups lets requests that arrive together
-   * share one write.
+   * The number of store lookups that the next write of submissions still waits for. Each request needs one lookup, to
+   * check whether its transactions are already final. If three requests arrive together, the node waits for all three
+   * lookups, and then stores the three requests in one write.
    */
   awaited: number;
   /**
-   * The tip's height just after sync last skipped blocks (P22). A store lookup that began at a lower tip is repeated,
-   * because it may have missed transactions in the skipped blocks.
+   * The height that the tip jumped to when sync last skipped blocks (P22). If a store lookup began before that jump,
+   * the node repeats the lookup, because the first result may miss transactions that became final in the skipped
+   * blocks.
    */
   skippedTo: Height;
   /** The number of store writes in progress. */
@@ -56,8 +57,9 @@ export interface Admission {
   /** The time at which the `admission` timer is due; null if that timer is not running. */
   wakeMs: number | null;
   /**
-   * The clients' encrypted transactions (envelopes) that were pending when sealing/rules/envelopeQuota.ts last counted
-   * them. Some may have left the mempool since then. Null before the first count.
+   * The pending encrypted transactions (envelopes) of gateway clients, which count against a quota. The list is updated
+   * only when the node checks that quota (sealing/rules/envelopeQuota.ts), so it can include envelopes that have
+   * already left the mempool. Null before the first check.
    */
   envelopes: PendingEnvelope[] | null;
 }
@@ -66,8 +68,9 @@ export interface Request {
   readonly client: ClientId | null;
   readonly bytes: number;
   /**
-   * If the client retries a submission that got no response, the log size before the first attempt; otherwise null. If
-   * that attempt became final, its transactions are at this log index or later.
+   * Null unless this request is a retry of a submission that got no response. For a retry, this is the number of final
+   * transactions (the log size) before the client's first attempt. If the first attempt succeeded, its transactions are
+   * in the log at this index or later.
    */
   readonly retryFrom: number | null;
   /** The transactions that were not refused on arrival. The entries from index `next` on are still waiting. */
@@ -78,9 +81,12 @@ export interface Request {
   open: number;
   isLookedUp: boolean;
   /**
-   * True if the node has searched every log entry from `retryFrom` on for the request's transactions, and so knows
-   * whether the client's first attempt became final. The request's store lookup searches the existing entries, and the
-   * node searches each later block when that block becomes final. Used only if `retryFrom` is set.
+   * True if the node knows whether the client's first attempt became final. Used only if this request is a retry
+   * (`retryFrom` is set).
+   *
+   * The node knows the outcome if it has searched every log entry from index `retryFrom` on for the request's
+   * transactions. It searches the existing entries with one store lookup, and then each new block as the block becomes
+   * final.
    */
   isCovered: boolean;
 }
@@ -91,8 +97,9 @@ export interface Entry {
   readonly id: TxId;
   readonly tx: Transaction;
   /**
-   * The index of this transaction's newest log entry, if that entry has left the deduplication window; -1 if no such
-   * entry is known. A transaction that became final so long ago may be submitted again.
+   * The log index at which this same transaction last became final, if that was long ago; otherwise -1. "Long ago"
+   * means before the deduplication window, the newest part of the log, in which duplicates are refused. A client may
+   * submit such an old transaction again.
    */
   oldIndex: number;
   isFinal: boolean;

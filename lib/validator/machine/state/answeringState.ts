@@ -12,24 +12,26 @@ export interface Answering {
   /** The signed answers that are not final yet, by transaction ID. */
   readonly signed: Map<TxId, Signed>;
   /**
-   * The heights for which this validator cannot tell whether it owes answers, because it has not seen their blocks
-   * since it started.
+   * The heights of the final blocks that this validator has yet to check for encrypted transactions (envelopes). It has
+   * not seen these blocks since it started, so it does not know whether it must publish key shares (answers) for them.
    */
   readonly unseen: Set<Height>;
   /**
-   * The highest skipped block for which this validator may owe answers; null if there is none. The validator skipped
-   * the block by restarting its log at a later block (an anchor), and can never download the skipped block (P22).
+   * The height of the newest block that this validator may have to answer with key shares, but can never download; null
+   * if there is no such block. A block is lost in this way when the validator skips ahead, and restarts its log at a
+   * later block (an anchor, P22).
    */
   lostHeight: Height | null;
   /**
-   * What this node knows about the envelopes and answers of each recent final block. A block is recent until the
-   * deadline for answering it has passed (`firstAnswerable` in sealing/rules/answerLanes.ts).
+   * For each recent final block, what this node knows about the block's encrypted transactions (envelopes), and about
+   * the validators' key shares for them (answers). A block stays in this map until its deadline for answers has passed
+   * (`firstAnswerable` in sealing/rules/answerLanes.ts).
    */
   readonly recent: Map<Height, RecentBlock>;
   /**
-   * The answers that the node discarded with its mempool when it skipped ahead to a recent block (an anchor). Maps each
-   * answer's ID to the height of the answered block. Normally an answer in `recent` counts as final once it has left
-   * the mempool. These answers are the exception: they have left the mempool, but might not be final.
+   * The answers (transactions with key shares) that were in the mempool when the node emptied it to skip ahead to a
+   * recent block. Maps each answer's ID to the height of the block that it answers. The node normally assumes that an
+   * answer is final once it has left the mempool. This map keeps the node from assuming that of the discarded answers.
    */
   readonly dropped: Map<TxId, Height>;
   /** True while an `answerEnvelopes` effect runs. Only one runs at a time. */
@@ -40,9 +42,12 @@ export interface Answering {
    */
   isAwaited: boolean;
   /**
-   * The backoff for proposing a validator set change; null before the first attempt. An attempt can fail, because
-   * validators whose own answers are not final yet may refuse the proposal (sealing/rules/proposing.ts). `from` is the
-   * first height at which this validator may try again. `pause` is how many heights it waits after that next attempt.
+   * The backoff between this validator's attempts to propose a validator set change; null before the first attempt.
+   * - `from`: the first height at which the next attempt is allowed.
+   * - `pause`: the number of heights to wait after the next attempt.
+   *
+   * An attempt can fail because a validator refuses the change while its own key shares (answers) are neither final nor
+   * in the proposed block (sealing/rules/proposing.ts).
    */
   retry: { readonly from: Height; readonly pause: number } | null;
 }
@@ -51,8 +56,9 @@ export interface RecentBlock {
   /** The number of envelopes in the block; null if this node has not seen the block since it started. */
   envelopes: number | null;
   /**
-   * How many answer transactions one validator needs to cover all envelopes of the block. Null until this validator has
-   * signed its own answers, from which it takes the number.
+   * The number of transactions (answers) that a validator needs to publish its key shares for the whole block. The
+   * number is the same for every honest validator, so this validator learns it by counting its own answers. Null until
+   * this validator has signed answers for the whole block.
    */
   answersEach: number | null;
   /**
@@ -84,9 +90,9 @@ export type AnsweringEffect =
   /** Decrypt this seat's shares of a final block's envelopes, and sign the answers. */
   | ({ readonly type: "answerEnvelopes"; readonly height: Height } & Readonly<Owed>)
   /**
-   * Find the envelopes that are still unanswered. Each entry of `seats` names a block's height and a seat, and asks
-   * which envelopes of that block the seat has not answered. Only answers in stored blocks up to `tip` count. `seats`
-   * is sorted by ascending height.
+   * Search the store for encrypted transactions (envelopes) that still lack a seat's key shares (its answer). For each
+   * `{ height, seat }` in `seats`, find the envelopes of block `height` that `seat` has not answered in any stored
+   * block up to `tip`. `seats` is sorted by ascending height.
    */
   | { readonly type: "findUnanswered"; readonly seats: readonly SeatAt[]; readonly tip: Height };
 
@@ -101,8 +107,8 @@ export type AnsweringInput =
   | {
       readonly type: "unansweredFound";
       /**
-       * The blocks that `findUnanswered` asked about and that the store has. `txIds` lists a block's unanswered
-       * envelopes, and is empty if this validator has nothing left to answer in that block.
+       * The result of `findUnanswered`: one entry for each requested block that is in the store. `txIds` lists the
+       * block's encrypted transactions (envelopes) that still lack this validator's key shares, and may be empty.
        */
       readonly blocks: readonly {
         readonly height: Height;
@@ -127,8 +133,9 @@ export const createAnswering = (): Answering => ({
 });
 
 /**
- * True if this validator is certain that it has no block left to answer, and each of its answers is final or is in
- * `proposed`.
+ * True if this validator has published all the key shares (answers) that it owes. Both of these conditions must hold:
+ * - No block still needs its answers, and there is no block about which it is unsure.
+ * - Each answer that it has signed is final, or is in `proposed`.
  * @param proposed the transaction IDs of a proposed block
  */
 export const hasAnswered = ({ owed, signed, unseen, lostHeight }: Answering, proposed: readonly TxId[] = []): boolean =>

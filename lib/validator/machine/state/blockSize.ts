@@ -1,11 +1,13 @@
 /**
- * Adapts the maximum number of transactions per proposal (P7) to what the table has recently finalized in time, because
- * an oversized block makes its round fail.
+ * Adapts the maximum number of transactions per proposal (P7) to how fast recent blocks were finalized. The limit is
+ * needed because an oversized block makes its round time out.
  *
- * Size is not the only cause of a slow round. Even a small block takes three network delays, so only the time that a
- * block takes beyond a small block's time is attributed to its size. Either of a round's two leaders can also delay the
- * round on purpose: the proposer, or the sender of the VRF commitment (the message that selects the proposer). So the
- * node cuts the limit sharply only if no single validator was a leader in all the slow rounds.
+ * A round can also be slow for two reasons other than the block's size:
+ * - Network latency. Even a small block takes three network delays. The node therefore subtracts a small block's usual
+ *   time from each measurement.
+ * - A faulty leader. A round has two leaders: the proposer, and the sender of the VRF commitment (the message that
+ *   selects the proposer). Either can delay the round on purpose. If the same validator led all the slow rounds, the
+ *   node therefore lowers the limit only slightly.
  */
 
 import { committerOf } from "@/lib/protocol/chain/delegation";
@@ -23,8 +25,9 @@ export const BLOCK_TXS_MIN = 256;
 /** The initial limit on transactions per block, used until the table's speed has been measured. */
 const BLOCK_TXS_FIRST = 4 * BLOCK_TXS_MIN;
 /**
- * With more validators than this, the initial block size limit shrinks in inverse proportion to the validator count.
- * The reason is that the validators may all run on one machine, and each of them processes every transaction.
+ * A table with at most this many validators starts with a block size limit of `BLOCK_TXS_FIRST`. A larger table starts
+ * with a proportionally lower limit, for example half with 8 validators. The reason is that all validators may share
+ * one machine's CPUs, and each validator processes every transaction.
  */
 const FIRST_SEATS = 4;
 /**
@@ -41,13 +44,15 @@ const ROUND_SHARE = 0.4;
  */
 const GROWTH = 1.2;
 /**
- * The maximum length of `slowBlocks`, the list of recent blocks that took too long to finalize (P23). Among this many
- * blocks, at least one very likely had only honest leaders, and so was not delayed on purpose.
+ * How many recent slow blocks (blocks that took too long to finalize) the node remembers in `slowBlocks` (P23). A
+ * faulty leader can delay a block on purpose. The list is long enough that it very likely includes a block whose
+ * leaders were all honest.
  */
 const SLOW_BLOCKS_MAX = 8;
 /**
- * The weight of a new sample in the moving average `smallBlockMs`, if the sample is slower than the average. The weight
- * is low, because the sender of the round's VRF commitment may have delayed the block on purpose.
+ * How quickly the estimate of a small block's finalization time (`smallBlockMs`) rises. A slower sample moves the
+ * estimate only this fraction of the way up, because a faulty leader may have delayed that block on purpose. A faster
+ * sample replaces the estimate.
  */
 const SLOWER = 1 / 4;
 
@@ -64,8 +69,8 @@ export interface SlowBlock {
    */
   readonly leaders: readonly Seat[];
   /**
-   * An estimate of how many transactions a block can hold and still be finalized within `ROUND_SHARE` of the round
-   * timeout, at the speed measured for this block.
+   * The block size limit, in transactions, that this slow block suggests. For example, if the block held 2,000
+   * transactions, and its size added twice the allowed time (`ROUND_SHARE` of `roundMs`), the value is 1,000.
    */
   readonly fitting: number;
 }
@@ -97,9 +102,9 @@ export const txsNow = ({ table, blocks, core: { current } }: Sizing): number =>
   txsInBlock(table, blocks.txsMax, roundInEra(current.round) - current.leaderless);
 
 /**
- * Returns the limit on the bytes of a block in the current round. One transaction of the maximum size always fits. If
- * no round has failed at this height, the block has room for one such transaction per sender. Those transactions can
- * travel in parallel, because each sender has its own uplink.
+ * Returns the maximum size in bytes of a block in the current round. The limit always allows one transaction of the
+ * maximum size. Until a round fails at this height, it allows one maximum-size transaction from each node that has
+ * transactions pending (at most n). Each node uploads over its own link, so these transactions travel in parallel.
  */
 export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   const { table, core, pool } = node;
@@ -107,9 +112,10 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   const txs = txsNow(node);
   if (txs >= maxBlockTxs) return maxBlockBytes;
   const failed = roundInEra(core.current.round) - core.current.leaderless;
-  // The byte limit is normally `txs * BYTES_PER_TX`. A table with long rounds has time to send more, so the limit is at
-  // least `assumed * BYTES_PER_TX`. `assumed` allows the initial transaction limit (`first`) for each second of a
-  // round, and is halved for each failed round. If slow blocks have cut `txsMax` below `first`, `assumed` is 0.
+  // `assumed` raises the byte limit on tables with long rounds, which have time to send more data. It is a number of
+  // transactions: the initial limit (`first`) for each second of `roundMs`, halved for each failed round. The byte
+  // limit below uses the larger of `txs` and `assumed`. If slow blocks have already pushed `txsMax` below `first`, the
+  // table is known to be slow, and `assumed` is 0.
   const first = firstSize(table);
   const assumed = node.blocks.txsMax < first ? 0 : Math.floor((first * table.params.roundMs) / 1_000 / 2 ** failed);
   const largest = maxTxBytes + BYTES_PER_TX;
@@ -187,9 +193,10 @@ function noteSmallBlock({ table, bySeat }: Sizing, proposer: Seat, tookMs: numbe
 }
 
 /**
- * Returns the usual time to finalize a small block. Each proposer has its own average, and the result is the highest
- * average after the f highest are discarded. Those f are discarded because they may be inflated on purpose: under load,
- * only faulty proposers make small blocks, and they can delay them.
+ * Returns the usual time to finalize a small block. The node keeps one estimate per proposer, ignores the f highest
+ * estimates, and returns the highest of the rest. Up to f proposers may be faulty, and may inflate their estimates by
+ * delaying small blocks. One shared average would be unsafe, because under load only faulty proposers make small
+ * blocks.
  */
 const smallBlockMs = ({ table, bySeat }: Sizing): number =>
   [...bySeat.smallBlockMs.values()].sort((a, b) => b - a)[table.f] ?? 0;
@@ -199,19 +206,20 @@ function shrink(node: Sizing, slow: SlowBlock): void {
   const fitting = node.table.f === 0 ? slow.fitting : fittingWithoutAnyOne(blocks);
   const isConfirmed = fitting < node.blocks.txsMax;
   if (isConfirmed) node.blocks.txsMax = fitting;
-  // Otherwise a single faulty leader may have delayed all the slow blocks, so their size may not be the cause. Lower
-  // the limit only slightly (by at most the factor `GROWTH`), and only if this is the first slow block in the list.
+  // The slow blocks do not prove that the limit is too high, because one faulty leader may have delayed them all. On
+  // the first slow block, lower the limit slightly (by at most the factor `GROWTH`). On later ones, leave it unchanged.
   else if (blocks.length === 1) node.blocks.txsMax = Math.max(slow.fitting, Math.ceil(node.blocks.txsMax / GROWTH));
-  // If the limit was lowered to `fitting` (`isConfirmed`), keep only the newest slow block in the list. With an empty
-  // list, the next slow block would pass the test `blocks.length === 1` above, and a single faulty leader could lower
-  // the limit again.
+  // After a confirmed cut of the limit, forget the older slow blocks, but keep the newest. If the list were emptied,
+  // the next slow block would count as the first one again. A single faulty leader could then trigger the slight
+  // reduction above once more.
   node.bySeat.slowBlocks = isConfirmed ? [{ ...slow, fitting: node.blocks.txsMax }] : blocks;
 }
 
 /**
- * Returns a block size limit that one faulty validator cannot force down. Any leader may be the faulty one, so the
- * function computes one limit for each leader: the lowest size estimate (`fitting`) among the slow blocks in which that
- * leader had no part. The result is the highest of these limits, or infinity if one validator led all the blocks.
+ * Returns a block size limit that one faulty validator cannot force down. Each slow block suggests a limit (`fitting`),
+ * but a faulty leader may have delayed its blocks on purpose. For each leader in turn, the function ignores that
+ * leader's blocks, and takes the lowest limit that the remaining blocks suggest. It returns the highest of these
+ * results, which is infinity if one validator led all the blocks.
  */
 function fittingWithoutAnyOne(blocks: readonly SlowBlock[]): number {
   const without = (seat: Seat): number =>

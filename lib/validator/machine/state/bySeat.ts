@@ -12,8 +12,10 @@ export interface BySeat {
   /** P31: the latest invitation from each validator: maps the inviter's seat to the seat that it offers. */
   readonly invitations: Map<Seat, Seat>;
   /**
-   * P36: the height in each validator's first Status message since this node started. A newcomer uses these heights to
-   * prove that its key has never had a seat (requests/standIn.ts). Recorded only while `seating.mayHaveVoted` is set.
+   * P36: the first height that each validator has reported in a Status message since this node started. Recorded only
+   * while this node is unsure whether its key has voted before (`seating.mayHaveVoted`). Once the node has synced up to
+   * the heights that a quorum reported, it has seen every earlier block that could have given its key a seat
+   * (requests/standIn.ts).
    */
   readonly reported: Map<Seat, Height>;
   /**

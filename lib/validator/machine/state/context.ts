@@ -70,8 +70,9 @@ export interface Hold {
   readonly from: Height;
   readonly reason: string;
   /**
-   * True if the feature notifies the pruning code whenever `from` rises, by setting `joining.mayPruneMore`. If false,
-   * the pruning code must poll `keepFrom` to learn that it may prune more blocks.
+   * How the pruning code learns that `from` has risen, and that it may therefore prune more blocks. If true, the
+   * feature signals each rise by setting `joining.mayPruneMore`. If false, the pruning code must poll the feature's
+   * `keepFrom` hook.
    */
   readonly isReported: boolean;
 }
@@ -79,8 +80,8 @@ export interface Hold {
 export interface Obstacle {
   readonly reason: string;
   /**
-   * True if the validator must not approve the change while the obstacle lasts. If false, the obstacle only explains a
-   * delay that the feature enforces in its own code.
+   * If true, this validator does not approve the validator set change while the obstacle lasts. If false, the obstacle
+   * is informational: the feature delays the change by other means, and `reason` explains the delay.
    */
   readonly stopsApproval: boolean;
 }
@@ -119,11 +120,13 @@ export const livePeers = ({ node }: Pick<Context, "node">): PeerId[] =>
   peersWhere(node, (seat) => !followsBySync(node.table, node.core, seat));
 
 /**
- * P19: returns the peers to which this node may send pending transactions:
- * 1. The validators among `livePeers`.
- * 2. If there are none, all connected validators.
- * 3. If no validator is connected and this node is an observer, the connected observers.
- * Observers are the last resort, because an observer could resubmit the transactions in another order (S40).
+ * P19: returns the peers to which this node may send pending transactions. The result is the first of these groups that
+ * is not empty:
+ * 1. The connected validators that are still responding.
+ * 2. All connected validators.
+ * 3. The connected observers, but only if this node is an observer itself.
+ *
+ * Observers come last, because a peer that holds pending transactions could resubmit them in another order (S40).
  */
 export function towardsSeats(context: Context): PeerId[] {
   const { table, core } = context.node;

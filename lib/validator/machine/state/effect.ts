@@ -62,7 +62,8 @@ export type NodeEffect =
   /** Sign a seat request or an approval with this node's signing key (P31). */
   | { readonly type: "signSeating"; readonly bytes: Bytes; readonly purpose: SeatingPurpose }
   /**
-   * Send a peer stored blocks, their headers, or an anchor (a recent block at which the peer can start its log) (P22).
+   * Respond to a peer's sync request from the store (P22). With `count`, send that many blocks, or only their headers.
+   * With `logSizeMin`, send an anchor: a recent block at which the peer can start its log.
    */
   | ({ readonly type: "serveRange"; readonly to: PeerId; readonly from: Height } & (
       | { readonly count: number; readonly headersOnly?: true }
@@ -147,8 +148,8 @@ export type LookUpPurpose =
       /** For each transaction, the ID of the transaction that must be ordered before it, if any (P19). */
       readonly after: readonly (TxId | null)[];
       /**
-       * P19: the sender states that the transactions were not final yet when its log had this size. This node therefore
-       * needs to look for them only in later log entries. 0 if the sender stated no size.
+       * P19: a log size at which, according to the sender, these transactions were still pending. If they have become
+       * final since, they are in the log at this index or later. 0 if the sender stated no size.
        */
       readonly pendingAt: number;
       /** The sender has sent the transactions to every validator (P19). */
@@ -194,8 +195,8 @@ export type NodeInput =
       /** The signing key of a peer that has no seat yet but may request one (P31). */
       readonly key?: PublicKey | null;
       /**
-       * The peer's session key, from the link's handshake. The peer's proof that it may submit transactions (its
-       * submitter proof) counts only if the proof names this key (P19).
+       * The peer's session key, from the link's handshake. A peer can later send a proof that it may submit
+       * transactions. The node accepts that proof only if it was made for this session key (P19).
        */
       readonly session?: string | null;
     }
@@ -219,16 +220,18 @@ export type NodeInput =
       readonly txs: readonly Transaction[];
       /**
        * The gateway client that submits the transactions. Absent if the node's own user submits them, for example from
-       * the tab that runs the node.
+       * the browser tab that runs the node.
        *
-       * The quota on pending encrypted transactions applies only to gateway clients. The node's own user gets
-       * backpressure instead of a refusal, because a refusal could lose a payload. When a validator set change voids an
-       * encrypted transaction, the tab encrypts the payload again, and relies on the node to accept that submission.
+       * A gateway client is refused if it exceeds the quota on pending encrypted transactions. The node's own user is
+       * exempt from the quota, and gets backpressure instead. The reason is that a validator set change can invalidate
+       * an encrypted transaction. The tab then encrypts and submits the payload again, and a refusal could lose the
+       * payload.
        */
       readonly client?: ClientId | undefined;
       /**
-       * P19: set if the client retries a submission that got no response. The value is the log size before the first
-       * attempt. If that attempt became final, its transactions are at this log index or later.
+       * P19: set only if the client retries a submission that got no response. The value is the number of final
+       * transactions (the log size) before the client's first attempt. If the first attempt succeeded, its transactions
+       * are in the log at this index or later.
        */
       readonly retryFrom?: number | undefined;
     }

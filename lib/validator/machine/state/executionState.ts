@@ -16,19 +16,21 @@ export interface Execution {
    */
   keepFrom: Height;
   /**
-   * Whether the executor was ready at its last report; null before its first report. The executor is ready once it has
-   * caught up, or has waited in vain for a peer to offer a state from which it could start.
+   * Whether the Ethereum executor was ready at its last report; null before its first report. The executor is ready
+   * once it has caught up with the chain. It also reports ready if it has given up waiting for a peer to send it an
+   * Ethereum state.
    */
   isReady: boolean | null;
   /**
-   * B2: the first height of the newest validator set that needs no further bridge handover. In a handover, the bridge's
-   * old committee signs its transfer to the new committee after a set change. A set counts here if its handover is
-   * complete, or if it needed none. Absent if the executor's last report named no height.
+   * B2: shows how far the bridge to Layer 1 has followed the validator set changes. After a change, the bridge's old
+   * committee must sign a handover to the new committee. This field is the start height of the newest validator set
+   * whose handover is complete or was not needed. Absent if the executor's last report named no height.
    */
   settledFrom?: Height | undefined;
   /**
-   * When the node stops waiting for its executor. From then on, the download of skipped blocks (backfill) proceeds even
-   * if the executor is not ready. If the executor has not reported at all, the node may also request a seat.
+   * The time at which the node stops waiting for its Ethereum executor. The end of the wait has two effects:
+   * - The download of skipped blocks (backfill) proceeds, even if the executor is not ready.
+   * - The node may request a seat, even if the executor has never reported.
    */
   readonly awaitedUntilMs: number;
   /** True if the node started with an empty store and no seat. Its executor then probably has no Ethereum state yet. */
@@ -70,18 +72,20 @@ export const isReadyForSeat = (execution: Execution | undefined, nowMs: number):
  */
 const LONG_LOG_ENTRIES = 2_048;
 /**
- * If the log is longer than `LONG_LOG_ENTRIES`, a new node that is more than this many blocks behind skips block
- * bodies. It syncs by outlines, which are ranges of blocks in which only the last block has a body.
+ * A new node that is more than this many blocks behind skips the bodies of old blocks during sync. This applies only if
+ * the log is longer than `LONG_LOG_ENTRIES`, because the node's executor then starts from a snapshot of the Ethereum
+ * state.
  *
- * Skipping fewer blocks would save nothing. The executor starts from a snapshot that is a few blocks old, and needs the
- * body of every block after that snapshot.
+ * A lower value would save nothing. The snapshot is itself a few blocks old, and the executor needs the body of every
+ * block after the snapshot.
  */
 export const SKIPPING_BLOCKS = 16;
 
 /**
- * P22: if this sync response shows that the log is long, lets a new node skip block bodies (sync by outlines). With a
- * long log, the node's executor loads a snapshot, and so does not need the old blocks. The log size in the response is
- * unverified. That is safe, because a false size only postpones the download of some block bodies.
+ * P22: lets a new node skip the bodies of old blocks, if this sync response shows more than `LONG_LOG_ENTRIES` log
+ * entries. With such a long log, the node's executor loads a snapshot of the Ethereum state instead of executing the
+ * old blocks. The log size in the response is unverified. A peer gains little by lying, because a false size only
+ * postpones the download of some block bodies.
  */
 export function skipIfLong(execution: Execution | undefined, sync: Sync, response: Range | Outline): void {
   if (!execution?.isNew || execution.hasCaughtUp) return;

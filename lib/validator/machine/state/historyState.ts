@@ -48,17 +48,20 @@ export interface Backfill {
    */
   isReportedPruned: boolean;
   /**
-   * The signing keys of the peers that were connected during a failed backfill attempt. Set when no peer could serve
-   * the newest missing block.
+   * The signing keys of the peers that could not serve the newest missing block. When a request for that block has
+   * failed, the list is set to all peers that were connected during the attempt.
    */
   lackedBy: readonly PublicKey[];
-  /** Set together with `lackedBy`: the peers that responded without the block. Peers that timed out are not listed. */
+  /**
+   * The peers that responded to the failed request for the newest missing block, but did not send the block. Unlike
+   * `lackedBy`, this list leaves out the peers that timed out.
+   */
   refusedBy: readonly PeerId[];
   /**
-   * The time at which the missing blocks began to seem lost. Reset to null whenever an attempt finds that they do not
-   * seem lost. The blocks seem lost if both of these conditions hold:
+   * The time since which the missing blocks have seemed lost, meaning that this node may never be able to download
+   * them. Null if they did not seem lost at the last check. The blocks seem lost if both of these conditions hold:
    * 1. At least one peer has pruned the blocks.
-   * 2. More than f validators lack the blocks, or all connected validators do.
+   * 2. More than f validators lack the blocks, or all connected validators lack them.
    */
   lackedSinceMs: number | null;
   /** Like `lackedSinceMs`, but set only while every peer, including the observers, lacks the missing blocks. */
@@ -126,9 +129,11 @@ export interface Job {
   /** The mean size in bytes of the block bodies in the accepted response; 0 until a response has been accepted. */
   blockBytes: number;
   /**
-   * `turn` names the most recently asked peer, and the deadline for its response. If that peer responds while the job
-   * is still checking a late response from an earlier peer, `held` buffers the new response. The job uses the buffered
-   * response if the check fails.
+   * `turn` is the peer that was asked most recently, with the deadline for its response.
+   *
+   * `held` buffers that peer's response if the job is busy. For example, peer A times out, and the job asks peer B.
+   * Then A responds late, and B's response arrives while the job is checking A's. If A's response fails the check, the
+   * job continues with B's response from `held`.
    */
   turn: Extract<Stage, { type: "peer" }> | null;
   held: Range | null;
@@ -155,10 +160,10 @@ export type HistoryIo =
   /** Find the highest stored block in this range of heights that has a valid certificate. */
   | ({ readonly type: "findProof" } & Span)
   /**
-   * Read the local data against which a peer's response is checked:
-   * - the stored block at `height`, which is the height of the response's last block
-   * - the stored block after it
-   * - the transaction IDs in the log from `logFrom` to `logUntil`, which the response's blocks must contain
+   * Read the stored data that the node needs to check the blocks that a peer has sent:
+   * - this node's copy of the peer's last block, which is at `height`
+   * - the block at `height + 1`
+   * - the transaction IDs from log index `logFrom` to `logUntil`, which the peer's blocks must contain
    */
   | { readonly type: "inspect"; readonly height: Height; readonly logFrom: number; readonly logUntil: number }
   | { readonly type: "verify"; readonly checks: readonly SignatureCheck[] }
@@ -169,9 +174,9 @@ export type HistoryResult =
   | { readonly type: "missingRead"; readonly read: number; readonly missing: Span | null | "unreadable" }
   | { readonly type: "anchorFound"; readonly header: Header | null }
   /**
-   * The result of `survey`. `links` describes the stored blocks from the start of the range up to the first missing or
-   * damaged block. `nextParentId` is the parent ID in the block just after the range; null if that block, or any block
-   * in the range, is missing or damaged.
+   * The result of `survey`, which reads the stored blocks in a range of heights. `links` has one entry per block, from
+   * the start of the range until a block is missing or damaged. `nextParentId` is the parent ID in the first block
+   * after the range. It is null unless that block and all blocks in the range are stored and intact.
    */
   | { readonly type: "surveyed"; readonly links: readonly StoredLink[]; readonly nextParentId: BlockId | null }
   /**
@@ -219,9 +224,9 @@ export type HistoryInput =
   | { readonly type: "damaged"; readonly height: Height };
 
 /**
- * The number of blocks in the first backfill request. If the requested blocks exceed a response's size limit, the peer
- * leaves out the newest ones. Backfill cannot use such a response, because it works from the newest block downwards. It
- * therefore requests few blocks until it knows their size.
+ * The number of blocks in the first request for skipped blocks (backfill). The number is small because the size of the
+ * blocks is not known yet. If the blocks do not fit into one response, the peer leaves out the newest ones. That
+ * response is useless, because backfill works downwards and needs the newest blocks first.
  */
 const FIRST_BACKFILL_BLOCKS = 32;
 

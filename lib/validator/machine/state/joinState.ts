@@ -24,8 +24,8 @@ export interface Joining extends Anchoring {
    */
   holdUntilMs: number | null;
   /**
-   * The height for which the node last emitted a `pruned` trace event, which says that every peer has pruned the block
-   * at that height.
+   * The height of the last block that the node reported as unavailable because its peers had pruned the block (trace
+   * event `pruned`).
    */
   toldPruned: Height;
   /** The log size at which the node next looks for blocks to prune. */
@@ -33,20 +33,22 @@ export interface Joining extends Anchoring {
   /** The node next looks for blocks that are old enough to prune when its tip's timestamp reaches this value. */
   pruneAtMs: number;
   /**
-   * The height at which the node next tries to prune. It is set if an optional feature, such as sealed transactions,
-   * still needed old blocks at the last try. Null otherwise.
+   * The height at which the node retries pruning; null if no retry is planned. The node plans a retry if it had to keep
+   * old blocks for an optional feature, such as sealed transactions.
    */
   pruneAtHeight: Height | null;
   /**
-   * `prunedAtHeight` is the tip's height at the last scheduled pruning. That pruning may have kept some old blocks for
-   * an optional feature, such as the executor. `mayPruneMore` is true if the feature has since stopped needing some of
-   * those blocks. The node then prunes again without waiting for the schedule.
+   * These two fields let the node prune ahead of its schedule. `prunedAtHeight` is the tip's height at the last
+   * scheduled pruning. That pruning may have had to keep old blocks that the Ethereum executor still needed. When the
+   * executor reports that it has finished with some of those blocks, `mayPruneMore` becomes true, and the node prunes
+   * again at once.
    */
   prunedAtHeight: Height;
   mayPruneMore: boolean;
   /**
-   * True once the node has begun to prune because storage was almost full. Until it restarts, the node then keeps only
-   * the deduplication window (see {@link hasWindow}).
+   * True if storage space has run short since the node started. Until it restarts, the node then prunes as much as it
+   * can. It keeps little more than the deduplication window, the recent transactions that it needs to detect duplicates
+   * (see {@link hasWindow}).
    */
   isShort: boolean;
 }
@@ -71,15 +73,19 @@ export const needsAllBlocks = ({ params: { evm } }: Pick<ChainConfig, "params">)
   evm !== undefined && !hasStateCertificates(evm);
 
 export const KEEP_EVERYTHING: Retention = { entries: null, ageMs: 0, maySkip: false };
-/** The smallest retention. Even with this setting, a node keeps a little more than the deduplication window. */
+/**
+ * The setting that keeps the least history. The node then keeps little more than the deduplication window, the recent
+ * transactions that it needs to detect duplicates.
+ */
 export const KEEP_WINDOW: Retention = { entries: 0, ageMs: 0, maySkip: true };
 
 /** An attempt to get an anchor from one peer. The node asks its peers in turn. */
 export interface Attempt {
   readonly peer: PeerId;
   /**
-   * The height at which the node's validator set took effect, recorded when the attempt began. The peer's proof of the
-   * anchor starts from that set, so the attempt ends if the node's set changes.
+   * The start height of the validator set that this node had when the attempt began. The peer proves its anchor block
+   * with a chain of set changes that starts from this set. If the node moves to another set meanwhile, the attempt
+   * ends.
    */
   readonly setFrom: Height;
   /**
@@ -112,8 +118,9 @@ export interface OpenedAnchor {
   readonly grown: Grown;
   readonly certificate: SeatStep["certificate"];
   /**
-   * The peer's newest block, proven final by a certificate. It shows that the anchor is old enough: the log entries
-   * between the anchor and this block fill at least one deduplication window (see {@link hasWindow}).
+   * The peer's newest block, proven final by a certificate. The node uses it to check that the anchor, the block at
+   * which its log will start, is old enough. The node needs one full deduplication window of transactions to detect
+   * duplicates (see {@link hasWindow}), so at least that many must lie between the anchor and this block.
    */
   readonly head: Checkpoint;
 }

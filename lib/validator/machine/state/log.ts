@@ -41,12 +41,12 @@ export interface Grown {
 }
 
 /**
- * A cache of the latest results of {@link growLog}, keyed by the list of IDs. In a gateway, the observer and the
- * archive each have their own log, and append the same list to it. The cache saves the second computation.
+ * A cache of the latest results of {@link growLog}, keyed by the list of appended IDs. A gateway keeps two copies of
+ * the log, one in its observer node and one in its archive, and appends each list to both. With the cache, the hashes
+ * are computed only once.
  *
- * Each entry records in `from` the `Log.range` (the size and subtree roots) of the log that the IDs were appended to.
- * The cached result applies to any log with that same range. There is no need to compare `Log.edge`, because logs with
- * the same range have the same entries.
+ * `from` is the size and the subtree roots (`Log.range`) that the log had before the append. Two logs with equal size
+ * and roots have the same entries, so a cached result is valid for any log that matches `from`.
  */
 const lastGrown = new Map<readonly TxId[], { readonly from: CompactRange; readonly grown: Grown }>();
 

@@ -1,8 +1,10 @@
 /**
- * P19: paces the store writes of submissions, because each write causes a message to every validator. If the CPUs are
- * saturated and the validators have low-latency links to each other, the rounds set the pace: each validator forwards
- * one batch when a round begins, and the proposer waits for these batches. Slower rounds thus produce fewer and larger
- * messages.
+ * P19: decides how often a node writes submitted transactions to its store. After each write the node sends a message
+ * to every validator, so fewer writes mean fewer and larger messages.
+ *
+ * If the CPUs are saturated and the links between the validators have low latency, the validators batch by round. Each
+ * validator forwards one batch of transactions when a round begins, and the proposer waits for these batches. The
+ * slower the rounds get, the fewer messages the validators send.
  */
 
 import { spend, type TokenRate } from "@/lib/base/tokenBucket";
@@ -15,9 +17,10 @@ import { gatherMs } from "./gatherTime";
 import type { NodeState } from "./state";
 
 /**
- * The pause after a write of submissions: `perTx` milliseconds for each transaction beyond the first, up to `most`
- * milliseconds. For example, a write of three transactions is followed by 10 ms. Batches therefore form only if
- * transactions arrive less than 5 ms apart, which is more than 200 per second.
+ * The pause between two writes of submitted transactions, during which new submissions collect into a batch. The pause
+ * is `perTx` milliseconds for each transaction of the last write except the first, and at most `most` milliseconds. For
+ * example, a write of one transaction causes no pause, and a write of three causes 10 ms. The pauses continue only
+ * while transactions arrive less than 5 ms apart (over 200 per second).
  */
 const GAP_MS = { perTx: 5, most: 20 };
 /**
@@ -26,9 +29,10 @@ const GAP_MS = { perTx: 5, most: 20 };
  */
 const WRITE_RATE: TokenRate = { burst: 100, perSecond: 1_000 / GAP_MS.perTx };
 /**
- * How many tokens of `WRITE_RATE` a write costs if it includes a transaction so large that the node announces only its
- * ID. A token stands for one message. The large transaction takes three messages: the announcement, the peer's request,
- * and the response. One more message carries the write's small transactions.
+ * The cost of a write that includes a large transaction, in tokens of `WRITE_RATE`. One token stands for one message,
+ * and a normal write costs one. The node does not push a large transaction to a peer, but announces its ID. That takes
+ * three messages: the announcement, the peer's request and the response. The fourth message carries the write's small
+ * transactions.
  */
 const ANNOUNCED_COST = 4;
 /**
@@ -38,9 +42,9 @@ const ANNOUNCED_COST = 4;
  */
 const SATURATED_MS = 3;
 /**
- * Scales the proposer's wait for the validators' batches of transactions, when the rounds set the pace (`isPaced`). At
- * a table with at least this many validators, the proposer waits one full batching delay (gatherTime.ts). At a smaller
- * table the proposer waits proportionally less, for example 0.4 of the delay with four validators.
+ * Scales how long the proposer waits for transactions while each validator forwards one batch per round (`isPaced`).
+ * With this many validators or more, the proposer waits one full batching delay (gatherTime.ts). With fewer validators
+ * there are fewer batches to wait for, so the wait shrinks in proportion: with four validators, it is 0.4 of the delay.
  */
 const BATCHES_PER_DELAY = 10;
 /**
@@ -49,8 +53,8 @@ const BATCHES_PER_DELAY = 10;
  */
 const WRITE_DELAYS_MAX = 4;
 /**
- * The maximum number of transactions in a batch that a validator sends only to the proposer. A larger batch is
- * broadcast, because the fixed cost per message is small compared with such a batch.
+ * If a validator has at most this many transactions to forward, it may save messages by sending them only to the
+ * proposer. A larger batch is broadcast to all validators, because it is large enough to be worth one message to each.
  */
 export const OFFERED_TXS_MAX = 8;
 /** A transaction that was sent only to proposers is broadcast if it is still not final after this many whole rounds. */
@@ -63,9 +67,9 @@ export function proposalDelayMs(node: NodeState): number {
 }
 
 /**
- * True if this validator waits for a round to begin before it writes and forwards its submissions. False at a large
- * table, whose rounds are too long to delay the write. There the validator writes sooner, and delays only the
- * forwarding (mempool/spreading.ts).
+ * True if this validator holds submitted transactions until the next round begins, and only then stores and forwards
+ * them. Always false at a table with many validators (`isLarge`), where a round takes too long for clients to wait.
+ * There the validator stores the transactions sooner, and delays only the forwarding (mempool/spreading.ts).
  */
 export const writesByRounds = (node: NodeState): boolean => !isLarge(node.table.n) && isPaced(node);
 
@@ -93,9 +97,10 @@ export function mayOffer(node: NodeState): boolean {
 export const isSmall = (tx: Transaction): boolean => encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
 
 /**
- * The backlog, in bytes of a node's own pending transactions, above which the node announces only the IDs of its large
- * transactions. Below this limit it sends them in full, which saves a round trip. Above the limit the transactions have
- * to queue anyway, so the round trip adds no latency, and each peer can fetch them as fast as its own link allows.
+ * Decides how a node sends its own large transactions. While its own pending transactions total at most this many
+ * bytes, the node sends them in full, which saves a round trip. With a larger backlog, it announces only their IDs, and
+ * each peer fetches them as fast as the peer's link allows. The extra round trip then adds no latency, because the
+ * transactions have to queue anyway.
  */
 const PUSHED_BACKLOG_BYTES_MAX = 1_048_576;
 

@@ -23,9 +23,10 @@ export function onTurnedAway(node: NodeState, nowMs: number, atMs?: number): voi
 /**
  * Returns the keys that may read the chain, or undefined if every peer may read.
  *
- * If the table adds a `readers` list that excludes this node, the node never gets the block with that list. It learns
- * only that a validator refuses to let it read. The node then assumes an empty list, because the real list may exclude
- * the node's peers too. The assumption ends when the node gets a block that is newer than the refusal.
+ * The result is an empty list if this node knows of no `readers` parameter, but a validator has refused to let it read.
+ * The table has then probably added a list that excludes this node, in a block that this node cannot get. That list may
+ * exclude this node's peers too, so the node assumes the strictest list. It stops doing so when it gets a block that is
+ * newer than the refusal.
  */
 const readersOf = ({ table, core, turnedAwayMs = -1 }: NodeState): readonly PublicKey[] | undefined =>
   table.params.readers ?? (turnedAwayMs >= core.tip.timestampMs ? [] : undefined);
@@ -74,9 +75,9 @@ export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
     if (effect.type !== "serveRange" && effect.type !== "serveCertificate") return [effect];
     if (isReader(effect.to)) return [effect];
     const until = seatedUntil(node, node.peers.get(effect.to));
-    // If a former validator without read access asks for a certificate from before it lost its seat, send the
-    // certificate of the last height at which it had the seat. Such a peer gets no Status messages, so only that
-    // certificate can tell the peer how far to sync.
+    // The peer may not read, but a former validator may still get the blocks below `until`, the height at which it lost
+    // its seat. If it asks for the certificate of any of those blocks, send the certificate of the last one. The peer
+    // gets no Status messages, so this certificate is its only way to learn how far it can sync.
     if (effect.type === "serveCertificate") return effect.height < until ? [{ ...effect, height: until - 1 }] : [];
     return "count" in effect && effect.from < until
       ? [{ ...effect, count: Math.min(effect.count, until - effect.from) }]

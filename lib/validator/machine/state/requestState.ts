@@ -1,8 +1,12 @@
 /**
- * P41, P43: the state of the requests that this node's operator has made. A motion asks to change the parameters (an
- * amendment) or to remove a validator. A revival restarts a stuck table. A vouch declares that the operator trusts a
- * newcomer. This file has the state of motions and revivals, and the expiry and the stored record of every kind of
- * request. A node announces the requests to its peers in a message called its standing.
+ * P41, P43: the state of the requests that this node's operator has made. There are four kinds of request:
+ * - A motion asks to change the parameters (an amendment), or to remove a validator.
+ * - A revival restarts a stuck table.
+ * - A vouch declares that the operator trusts a newcomer.
+ * - A request to leave gives up this validator's seat.
+ *
+ * This file holds the motions, the revival, and the expiry times of all four kinds. seatingState.ts holds the vouches
+ * and the request to leave. A node announces its operator's requests to its peers in a message called a standing.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { fullBucket, type TokenBucket, type TokenRate } from "@/lib/base/tokenBucket";
@@ -17,21 +21,23 @@ export interface Requests {
   /** This operator's motions (requests to change the parameters or to remove a validator), by motion ID. */
   readonly motions: Map<string, HeldMotion>;
   /**
-   * The amendments that this validator has signed. They can become final even after the operator has withdrawn the
-   * motion.
+   * The parameter changes (amendments) that this validator has signed. A signature cannot be taken back, so these
+   * changes can become final even after the operator has withdrawn the request for them.
    */
   signed: readonly Pick<OpenChange, "id" | "change">[];
   revival: RevivalStanding | null;
   /**
-   * True while this validator's promise to follow a revival plan is being written to the store. The peers must not
-   * learn of the promise before the write ends.
+   * True while this validator is storing its promise to follow a plan for restarting a stuck table (a revival). The
+   * validator must not announce the promise to its peers before the promise is on disk.
    */
   isPromising: boolean;
   /**
-   * The limit on how far ahead a revival may restart the table. A height has only a finite number of rounds, so this
-   * validator refuses a plan that skips too many. Rounds are grouped into ranges called eras. This value limits both
-   * the plan's round number within its era, and the number of eras that the plan jumps ahead. Each revival request from
-   * the operator raises the value (requests/reviving.ts).
+   * Limits how many rounds this validator agrees to skip when a stuck table is restarted (a revival). A height has only
+   * a finite number of rounds, so a faulty validator must not be able to use them all up. The limit rises each time the
+   * operator requests a revival (requests/reviving.ts).
+   *
+   * Round numbers are grouped into ranges called eras. The value limits both the number of eras that are skipped, and
+   * the restart round's position within its era.
    */
   reach: number;
   /** The wall-clock time at which each request ends, by {@link requestIdOf}. */
@@ -66,10 +72,12 @@ interface SeatingState {
 export interface HeldMotion {
   readonly motion: Motion;
   /**
-   * The earlier amendments that this motion overrides. For example, the operator asks to set a parameter to 5, this
-   * validator signs that amendment, and the operator then asks for 7. A final amendment normally ends the motions for
-   * the same parameter. But if the amendment to 5 becomes final, the motion for 7 stays open, because it is listed as a
-   * correction of that amendment.
+   * The IDs of earlier parameter changes (amendments) that this validator has signed, and that this motion is meant to
+   * override. A motion normally ends when any amendment of the same parameter becomes final. An amendment in this list
+   * does not end the motion.
+   *
+   * For example, the operator asks to set a parameter to 5, this validator signs that amendment, and the operator then
+   * asks for 7. If the amendment to 5 still becomes final, the motion for 7 stays open.
    */
   readonly corrects: readonly ChangeId[];
   /** The change that would carry out the motion now; null while the motion does not amount to a valid change. */
@@ -88,16 +96,16 @@ export interface MotionChange extends OpenChange {
   isSigning: boolean;
   txId: TxId | null;
   /**
-   * The tip's height when this validator last considered submitting this change as a transaction, which it does at most
-   * once per height. Null if it has not considered that yet.
+   * The tip's height when this validator last checked whether to submit this change as a transaction; null before the
+   * first check. The validator checks at most once per height.
    */
   lookedAt: Height | null;
 }
 
 /**
- * P23: the rate limit for announcing changed vouches. Each announcement (a standing) is expensive: a peer counts it as
- * 51 messages against this node's message rate limit. Without `VOUCH_NEWS_RATE`, a script that vouches in a loop would
- * use up that allowance, and the peers would delay this validator's votes.
+ * P23: limits how often a node tells its peers that its vouches (the newcomers that its operator trusts) have changed.
+ * A peer counts each such announcement as 51 messages against this node's message rate limit. If a script added vouches
+ * in a loop, unlimited announcements would exhaust that limit, and the peers would delay this validator's votes.
  */
 export const VOUCH_NEWS_RATE: TokenRate = { burst: 8, perSecond: 1 };
 
@@ -167,9 +175,10 @@ export function isNewApproval({ approvals }: OpenChange, { seat, vouched }: Omit
 }
 
 /**
- * Returns the scope of a vouch (the seat that the newcomer may take) after a validator set change.
- * - If the vouch is for replacing a validator, returns that validator's new seat number, or null if it has left.
- * - If the vouch is for an additional seat, returns null if the number of seats has changed.
+ * Updates a vouch's scope after a validator set change, which can renumber the seats. A vouch says that the operator
+ * trusts a newcomer, and its scope says which seat the newcomer may take. Returns null if the vouch no longer applies.
+ * - For a vouch to replace a validator, returns that validator's new seat number, or null if it has left.
+ * - For a vouch to add a seat, returns the same scope, or null if the number of seats has changed.
  */
 export function scopeAfter(
   scope: VouchScope,

@@ -42,9 +42,9 @@ export interface SeatingState {
   readonly relayed: TokenBucket;
   timerScheduled: boolean;
   /**
-   * P36: set if this node's keys come from a key file, and may have been used with another store before. The keys may
-   * then have signed votes that this store does not have. If the node gets a seat, it must act like a validator that
-   * has lost its stored votes.
+   * P36: true if this node's key may have signed votes that are not in this store. That can happen with a key file,
+   * which may have been used with another store before. If the node gets a seat while this flag is set, it must act
+   * like a validator that has lost its stored votes.
    */
   mayHaveVoted?: boolean;
   readonly requests: Requests;

@@ -116,8 +116,8 @@ export function enterSet(node: NodeState, set: ValidatorSet, tipHeight: Height =
  * Former validators can still sign a conflicting block at an old height (a long-range attack). The node therefore
  * ignores a certificate in either of these cases:
  * 1. The certificate's height is at or below the trusted checkpoint.
- * 2. The certificate's height is at or below the tip that the node had when it was last up to date (`settledHeight`),
- *    and at most f of its signers are current validators.
+ * 2. At most f of the signers are current validators, and the certificate's height is at or below `settledHeight`. That
+ *    is the height of this node's tip when the node was last fully synced.
  */
 export function isByFormerOwners(node: NodeState, certificate: FinalityCertificate): boolean {
   if (certificate.height <= (node.checkpoint?.height ?? 0)) return true;

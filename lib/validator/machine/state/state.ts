@@ -88,9 +88,9 @@ export interface NodeState {
   /** The moving average of the timer lag, which is the time by which timers fire late (gatherTime.ts). */
   latenessMs: number;
   /**
-   * P18: the evidence against each signing key. `heights` are the heights of the stored evidence. Once the limit on
-   * stored evidence is reached, the node reports further evidence without storing it. `countedAt` is the height of the
-   * last evidence that was only reported.
+   * P18: the validators that were caught double signing, by signing key. `heights` lists the heights for which this
+   * node has stored evidence. The node stores only a limited amount of evidence per key, and beyond that limit only
+   * reports the evidence. `countedAt` is the last height that it reported without storing.
    */
   readonly accused: Map<PublicKey, { readonly heights: Set<Height>; countedAt: Height }>;
   readonly seating: SeatingState;
@@ -135,9 +135,9 @@ export interface MempoolState {
    */
   readonly early: Early;
   /**
-   * The latest time until which a node that has just started makes submissions wait. Null once the wait has ended, and
-   * on tables without a deduplication window. Submissions wait because the node may be about to skip ahead to a recent
-   * block, and a skip drops every transaction that the node has accepted (mempool/hold.ts).
+   * A node that has just started makes submissions wait, until this time at the latest. The node may be about to skip
+   * ahead to a recent block, and a skip drops every transaction that the node has accepted (mempool/hold.ts). Null once
+   * the wait has ended. Also null on tables that never forget old transaction IDs (no deduplication window).
    */
   holdUntilMs: number | null;
   /** The IDs of the client transactions that this node has most recently dropped as expired, oldest first (P19). */
@@ -185,9 +185,9 @@ export interface FinalizedState {
    */
   settledHeight: Height;
   /**
-   * The finalized blocks that must be written to disk before the next height can begin; null if there are none. The
-   * node applies no other finalized blocks during the write. The tip has not advanced yet, so the other blocks would be
-   * appended to the same parent as these.
+   * The finalized blocks that are being written to disk, and that the next height waits for; null if there are none.
+   * The tip advances only when the write ends. Until then the node applies no other finalized blocks, because it would
+   * append them to the old tip.
    */
   writing: Writing | null;
   /** Finalized blocks that are being written in the background. */
@@ -207,8 +207,9 @@ export interface Neighbour {
   /** The peer's session key, as proved in the link's handshake; null if the runtime has not reported that key. */
   readonly session: string | null;
   /**
-   * The key whose ownership the peer has proved on this link; null before such a proof. The peer may submit with this
-   * key while the parameter `submitters` lists it, and may read while `submitters` or `readers` lists it (P19, P42).
+   * The public key that the peer has proved to own on this link; null if it has sent no such proof. If the table's
+   * parameter `submitters` lists this key, the peer may submit transactions and read the chain. If only `readers` lists
+   * the key, the peer may read (P19, P42).
    */
   provenKey: PublicKey | null;
   /**
@@ -218,13 +219,15 @@ export interface Neighbour {
   standing?: Standing;
   motionIds?: readonly string[];
   /**
-   * P42: the last height at which this node sent the peer a Status because a vouch had given the peer the right to
-   * read. The node sends at most one such Status per height.
+   * P42: the height at which this node last greeted the peer as a new reader. When a validator vouches for a peer, the
+   * peer gains read access, and this node sends it a Status message. This field limits those messages to one per
+   * height.
    */
   greetedAt?: Height;
   /**
-   * The validator set change from this peer whose signatures are being verified; null if there is none. Used for a peer
-   * that may not submit transactions. Such a peer may still deliver validator set changes, but only one at a time.
+   * A validator set change that this peer has sent, held here while its signatures are verified; otherwise null. Used
+   * only if the peer has no right to submit transactions. Such a peer may still send validator set changes, but only
+   * one at a time.
    */
   change: { readonly id: TxId; readonly tx: Transaction; readonly pendingAt: number } | null;
   /**
@@ -245,17 +248,21 @@ export interface Neighbour {
   ahead: WireMessage[];
   /** The height that the peer is deciding, according to its last Status message. */
   height: Height;
-  /** The height that the peer is deciding, according to its last message that this node could not verify (P33). */
+  /**
+   * The height that the peer claims to be deciding. The claim is unverified, because the peer's message may be signed
+   * by a validator set that this node does not know yet (P33).
+   */
   claimedHeight?: Height;
   /** The rate limiter for the seat requests that this peer forwards on behalf of other nodes (P31). */
   readonly asks: TokenBucket;
   /** The rate limiter for this peer's own seat requests. */
   readonly ownAsks: TokenBucket;
   /**
-   * The rate limiter for asking this peer for transactions that the mempool already has from other peers (P19). Suppose
-   * that this peer sends transaction B, and says that A must come first. To preserve the peer's order, the node accepts
-   * B only once this same peer has delivered A. If only other peers have delivered A so far, the node therefore asks
-   * this peer for A too. Such an A is called a gap (mempool/arrivals.ts).
+   * Limits how often this node asks the peer for a transaction that the node already has (P19).
+   *
+   * Such a request is needed to preserve the peer's order. Suppose that the peer sends transaction B, and says that A
+   * must come first. The node accepts B only after this same peer has delivered A. If the node got A only from other
+   * peers, it must therefore request A from this peer too. The code calls A a gap (mempool/arrivals.ts).
    */
   readonly gapAsks: TokenBucket;
   /**
@@ -277,9 +284,9 @@ export const AHEAD_PER_PEER_MAX = 64;
  * peer to check whether it is already finalized. At the limit, further transactions from that peer are not added to the
  * mempool. They are not lost, because pending transactions are announced again periodically.
  *
- * Each lookup counts as 1, plus 1 for every 32 KiB of IDs and transactions that wait for its result. The limit thus
- * allows 16 MiB of transactions. One submitting node can have that much pending, and a validator that reconnects
- * requests all of it at once.
+ * A large lookup counts as several: 1, plus 1 for every 32 KiB of its IDs and transactions. The limit thus allows 16
+ * MiB of transactions. That much is needed because one node can have 16 MiB of its own transactions pending, and a
+ * validator that reconnects requests all of them at once.
  */
 export const LOOK_UPS_PER_PEER_MAX = 512;
 /** How many IDs of finalized blocks are held in memory (`recentIds`). */
