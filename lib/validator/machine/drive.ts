@@ -67,9 +67,10 @@ export function translate(context: Context, effect: Effect): void {
       return onEvidence(context, effect.evidence);
     case "raiseFloor": {
       const { voteFloor } = effect;
-      // P17: a validator that may have lost stored votes (the `forgot` flag) recovers by storing a vote floor, the
-      // height below which it never votes again. The same write normally clears the flag. If a validator set change is
-      // being written, the flag stays set, because the validator must repeat its recovery with the new set.
+      // P17: store the vote floor, the height below which this validator never votes again. The floor keeps a validator
+      // that has lost stored votes from contradicting them. The stored flag `forgot` means that the validator still
+      // needs a floor, so this write normally clears the flag. If a validator set change is being written, the flag
+      // stays set, because the validator must determine its floor again with the new set.
       const batch = { voteFloor, forgot: (node.finalized.writing?.set ?? null) !== null };
       out.push({ type: "write", batch, vote: null, purpose: { type: "floor", voteFloor } });
       return;

@@ -20,9 +20,10 @@ export function onEvidence(context: Context, evidence: Evidence): void {
   const { signingKey } = present(finalTableAt(node, height).validators[evidence.first.seat], "the accused validator");
   const accused = accusedOf(node, signingKey);
   const hasRoom = accused.heights.size < EVIDENCE_PER_KEY_MAX;
-  // Report each height only once. `heights` lists only the stored evidence. Once the storage limit is reached, the node
-  // remembers just the last reported height (`countedAt`), and ignores evidence at or below that height. Little is
-  // missed, because evidence mostly arrives in order of height.
+  // Report an accused validator at most once for each height. `heights` lists the heights of the evidence stored
+  // against the validator. Once `heights` is full, the node remembers only the last height that it reported
+  // (`countedAt`), and ignores evidence at or below that height. This rarely hides new evidence, because evidence
+  // mostly arrives in order of height.
   if (accused.heights.has(height) || (!hasRoom && height <= accused.countedAt)) return;
   if (hasRoom) {
     accused.heights.add(height);

@@ -16,9 +16,9 @@ export const FEATURES: readonly Feature[] = [
   // entries below must see the finalized block, so `SEALING` runs before them.
   SEALING,
   OPERATOR_REQUESTS,
-  // Catch-up sync is not optional. It is in this list so that it runs before `EXECUTION`, which must see the updated
-  // sync state. The node first tries to sync to its checkpoint, then to start from a recent block (an anchor), and then
-  // to download blocks.
+  // Catch-up sync is not an optional feature. It is listed here because it must update the sync state before
+  // `EXECUTION` reads that state. The three hooks sync to the trusted checkpoint (`pumpAncestry`), skip ahead to a
+  // recent block (`pumpJoin`), and download the remaining blocks (`pumpSync`).
   { onHandled: [pumpAncestry, pumpJoin, pumpSync] },
   EXECUTION,
 ];

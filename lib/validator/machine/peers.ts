@@ -124,8 +124,8 @@ export function onHello(context: Context, from: PeerId): void {
   updateAbsenceWatch(context.node, context.now.monotonicMs);
   feed(context, { type: "peerUp", peer: from, seat: peer.seat });
   if (peer.isNear) feed(context, { type: "near", peer: from });
-  // P19: announce this node's pending transactions now only if the peer is a validator. An observer should get the
-  // announcement only if no validator is connected, and it is too early to tell: a validator's hello may be on its way.
-  // If no validator connects, the `remind` timer announces the transactions to the observer.
+  // P19: if the peer is a validator, announce this node's pending transactions to it. Do not announce them to an
+  // observer yet. Observers get announcements only as a last resort, when no validator is connected, and a validator
+  // may be about to connect. If none does, the `remind` timer announces the transactions to the observer later.
   if (peer.seat !== null) announceOwn(context, [from]);
 }

@@ -32,9 +32,10 @@ export function awaitsVerdicts(context: Context, taken: readonly Pooled[], heigh
   // reserved for such changes.
   const { node } = context;
   const changes = taken.length > 0 ? changesAmong(taken) : pooledChanges(node, height);
-  // If a quorum has approved a change, look for it in the whole mempool, not only in `taken`. The change may be at the
-  // end of its sender's long queue, and could expire before it reaches the front. A queue moves slowly if each block
-  // takes only a few transactions, or only a few encrypted transactions (P38).
+  // If this validator knows that a quorum has approved a change, look for that change in the whole mempool, not only
+  // among the selected transactions (`taken`). The mempool has one queue for each sender, and the change may be at the
+  // end of a long queue. If each block takes only a few transactions, or only a few encrypted ones (P38), the change
+  // could expire before it reaches the front.
   const approved = (hasQuorumForChange(node) ? pooledChanges(node, height) : changes).find((pooled) =>
     isApprovedHere(node, pooled),
   );

@@ -1,16 +1,19 @@
 /**
- * B2: delays a validator set change that could freeze the portal, the bridge's contract on L1. After each change, the
- * bridge's old committee of signers must sign a handover that names the new committee. If too many members of the old
- * committee are gone, the handover cannot be signed. The portal then gets no more outputs (signed L2 states), and can
- * be frozen once a deposit is overdue.
+ * B2: delays a validator set change that could freeze the bridge's contract on L1 (the portal).
+ *
+ * The portal accepts L2 states only if the bridge's committee of validators has signed them. After each validator set
+ * change, the old committee must sign a handover that names the new committee. If too many members of the old committee
+ * are gone, the handover cannot be signed, and the portal gets no more states. The portal can then be frozen as soon as
+ * a deposit is overdue.
  */
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { votingSeats } from "@/lib/validator/machine/requests/absence";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
 /**
- * Returns the reason why the bridge's handover keeps this validator from approving a validator set change now, or
- * undefined if there is no such reason.
+ * Returns the reason why this validator must not approve a validator set change yet, or undefined if the bridge allows
+ * the change. After each change, the bridge's old committee must sign a handover to the new committee. A change must
+ * wait while the previous handover may be unfinished, or if too few validators could sign the next handover.
  * @param leaver the seat whose validator the change removes or replaces; null if the change adds a seat
  */
 export function handoverObstacle(node: NodeState, leaver: Seat | null): string | undefined {

@@ -32,10 +32,9 @@ function noteCaughtUp({ node, now }: Context, { height: before }: Handled): void
   const { execution, core, table } = node;
   if (execution === undefined || execution.hasCaughtUp) return;
   const waitMs = isProvenBehind(node) ? null : waitMsOf(node);
-  // The node counts as caught up after `waitMs` without a sign that it is behind. Restart that period if this input has
-  // advanced the tip by many blocks, or past a validator set change. Such a jump shows that the node was behind, and
-  // there may be no other proof: the node cannot verify a peer's later height while it lacks the set changes below that
-  // height (P33).
+  // Restart the wait (`quietSinceMs`) if this input has advanced the tip by many blocks, or past a validator set
+  // change. Such a jump shows that the node was behind. It may be the only sign, because a node that has missed a
+  // validator set change cannot verify the certificates of later blocks (P33).
   const hasLeapt = core.tip.height > before + LAG_MAX || table.from > before + 1;
   if (waitMs === null || hasLeapt) execution.quietSinceMs = null;
   if (waitMs === null) return;
@@ -43,8 +42,8 @@ function noteCaughtUp({ node, now }: Context, { height: before }: Handled): void
   if (now.monotonicMs < execution.quietSinceMs + waitMs) return;
   execution.hasCaughtUp = true;
   execution.quietSinceMs = null;
-  // If `skipIfLong` has lowered `farBehind`, restore the default, because from now on the executor needs the block
-  // bodies. A node that is more than `farBehind` blocks behind skips the bodies, and syncs only the transaction IDs.
+  // Restore the default of `farBehind`, the lag in blocks above which sync skips block bodies. `skipIfLong` may have
+  // lowered the value to speed up the first sync. Now that the node has caught up, the executor needs the bodies.
   if (node.sync.farBehind === SKIPPING_BLOCKS) node.sync.farBehind = FAR_BEHIND;
 }
 
@@ -92,9 +91,9 @@ export const EXECUTION: Feature = {
 };
 
 /**
- * Records a progress report from the executor. Returns true if the report changes `settledFrom`, the first height of
- * the newest validator set whose bridge handover is done. This validator approves no validator set change while a
- * handover is outstanding, so a new value may let it approve changes again.
+ * Records a progress report from the executor. Returns true if the report changes `settledFrom`, which shows the newest
+ * validator set that the L1 bridge has been handed over to. The caller must then review the seat requests, because this
+ * validator approves no validator set change until the bridge has caught up with the current set.
  */
 export function onExecuted(
   { execution, joining, seating }: NodeState,

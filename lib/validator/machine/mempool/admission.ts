@@ -95,9 +95,12 @@ function lookUp({ node, out }: Context, request: RequestId, entries: readonly En
 }
 
 /**
- * Handles the result of a request's store lookup. The result can miss a block that became final during the lookup, but
- * {@link settleSubmissions} has already marked the waiting transactions that such a block contains. Repeating the
- * lookup after every such block would never end on a slow store.
+ * Handles the result of the store lookup that checks which of a request's transactions are already final.
+ *
+ * The lookup can miss a block that became final while the lookup ran. That is harmless, because
+ * {@link settleSubmissions} marks the waiting transactions of each new block as final. The node does not repeat the
+ * lookup for such a block, because on a slow store every repeat would miss another block. The node repeats the lookup
+ * only if sync has skipped blocks in the meantime (`skippedTo`).
  */
 export function onSubmitLookedUp(
   context: Context,
@@ -114,8 +117,8 @@ export function onSubmitLookedUp(
   request.isLookedUp = true;
   request.isCovered = request.retryFrom === null || !isStale(node, request.retryFrom);
   notePlaces(node, request.entries, places);
-  // If every transaction is final or already accepted, respond at once. Such transactions need no room in the mempool,
-  // and cannot overtake other transactions.
+  // If each of the request's transactions is final or already stored in this node's mempool, respond at once. The
+  // request adds nothing to the mempool, so it need not wait for room or for its turn.
   if (request.entries.every(({ id, isFinal }) => isFinal || (isOwn(node.pool, id) && !node.pool.unwritten.has(id))))
     for (const entry of removeRest(node, id))
       respond(context, id, entry.at, { ok: true, id: entry.id, duplicate: true });
@@ -182,9 +185,10 @@ function takeTurns(context: Context): Storing[] {
     const id = present(queue[0], "a request of a client that waits");
     const request = present(requests.get(id), "a request that waits");
     const entry = present(request.entries[request.next], "a transaction that waits");
-    // Skip this client until the lookup of its request has finished. Also skip the client while the store would wrongly
-    // ignore its transaction as a duplicate. A client may resubmit a final transaction once it has left the node's
-    // deduplication window. The store moves its own window a little later, and until then sees a duplicate.
+    // Skip this client for now in either of these cases:
+    // - The store has not yet reported which of the request's transactions are final.
+    // - The client resubmits an old final transaction, and the store would ignore it as a duplicate. Resubmitting is
+    //   allowed once the transaction has left the deduplication window, but the store's window lags behind the node's.
     if (!request.isLookedUp || (!entry.isFinal && isInStoredWindow(node, entry.oldIndex))) continue;
     // Stop at the first transaction that does not fit. It could wait forever if smaller transactions went ahead.
     if (room <= 0 || isLaneFull(node, entry.tx)) break;
@@ -219,10 +223,13 @@ function take(context: Context, request: RequestId, { retryFrom, isCovered }: Re
 }
 
 /**
- * Submits a validator set change of this node, and returns the transaction's ID. A change can become final without
- * taking effect, and must then be submitted again under another ID. The salt therefore comes from the tip's ID, so that
- * a later attempt normally gets a new transaction ID.
- * @param saltBytes the length of the salt. If this node may not submit, its peers accept at most one byte (P19).
+ * Submits a validator set change as a transaction of this node, and returns the transaction's ID.
+ *
+ * A change takes effect only as the first transaction of a block. If it becomes final in another position, the node
+ * must submit it again under a new ID. The transaction's salt is therefore taken from the ID of the newest block, so
+ * that a later attempt normally gets a different transaction ID.
+ * @param saltBytes the length of the salt. If the table's `submitters` rule excludes this node, its peers accept a salt
+ * of at most one byte (P19).
  */
 export function submitChange({ node, out }: Context, approved: ApprovedChange, saltBytes = 1): TxId {
   const { tip } = node.core;

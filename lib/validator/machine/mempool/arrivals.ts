@@ -76,9 +76,10 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
       return;
     }
     const id = txIdOf(node.table.networkId, tx);
-    // A peer that the table's `submitters` rule excludes may not name a predecessor (a transaction that must come
-    // first), so its claim becomes "none". The exception is the marker "unknown", which keeps the transaction out of
-    // the mempool. A peer sends that marker when it only relays a proposed block's transaction, possibly unverified.
+    // `claimed` is the predecessor that the peer names: the transaction that must be ordered before this one. If the
+    // peer is not allowed to submit (`submitters`), ignore its claim and use "none". Always keep the value "unknown",
+    // because it keeps the transaction out of the mempool. A peer sends "unknown" when it merely relays a transaction
+    // from a proposed block, and the peer may not have verified that transaction.
     const claimed = message.after?.[i] ?? "unknown";
     const predecessor = isAllowed || claimed === "unknown" ? claimed : "none";
     const isWanted = node.mempool.wants.byId.has(id);
@@ -190,8 +191,9 @@ export function onDelivered(
   const added: TxId[] = [];
   const orphans: TxId[] = [];
   let isFull = false;
-  // The lookup finds only final transactions within the deduplication window, which may have moved meanwhile. If the
-  // window has moved too far, a transaction may be final even though the lookup did not find it.
+  // The store lookup recognizes a final transaction only within the deduplication window (the newest log entries).
+  // `isTooOld` is true if the lookup may have missed a final transaction: either the window has moved too far since the
+  // peer sent the message, or this node lacks part of the window.
   const isTooOld = isStale(node, pendingAt) || !hasWindow(node);
   // If the table's `submitters` rule excludes this peer, `txs` can only be validator set changes. The loop below checks
   // again that each change is new, because the same change with another salt (and so another ID) may have entered the
@@ -215,10 +217,11 @@ export function onDelivered(
     // P40: check the namespace again. During the lookup, an amendment may have enabled sealed transactions, which
     // reserves a namespace for the validators.
     if (isReserved(node.table.params, tx)) continue;
-    // A transaction is "held" (buffered) while it waits for its predecessor, the transaction that must come before it.
-    // If the predecessor is already final, the held transaction is an orphan, and may have to follow an even earlier
-    // transaction. To find out, request the orphan again at once: the response names its current predecessor. But if
-    // the peer has named the same final predecessor twice, the peer is behind, so ask again only after the next block.
+    // Detect a transaction that is buffered ("held") to wait for a predecessor that is already final. Such a
+    // transaction is called an orphan. Example: the peer's order is A, B, C. C names B as its predecessor, and B is
+    // final, but A may still be pending and must come before C. So request C again at once: the response names C's
+    // current predecessor. If the peer names B a second time, the peer is behind, and this node asks again only after
+    // the next block.
     const isNewOrphan = isAfterFinal && awaitedBy(node.mempool.early, from, id) !== predecessor;
     const outcome = offer(node.pool, node.mempool.early, from, lane, arrival);
     if (outcome === "held" && isNewOrphan) orphans.push(id);
@@ -261,12 +264,12 @@ export function releaseEarly(context: Context): void {
 const GAP_RATE = { burst: 16, perSecond: 4 } as const;
 
 /**
- * Asks a peer for its gaps: the transactions that this peer must still deliver, although the mempool has them from
- * other peers. A peer's transaction stays buffered until the same peer has delivered its predecessor, the transaction
- * that must come before it. A copy of the predecessor from another peer does not count.
+ * Asks a peer for transactions that the mempool already has from other peers ("gaps"). Example: this peer has sent B,
+ * and says that A must come first. B stays buffered until this same peer has delivered A, even if another peer has
+ * already delivered A. A is then a gap.
  *
- * Sends no request if every buffered transaction is already in the mempool or in a proposed block. Those transactions
- * can become final without the gaps.
+ * Sends no request if each of the peer's buffered transactions is also in the mempool or in a proposed block, because
+ * those transactions can become final anyway.
  */
 function requestGaps(context: Context, from: PeerId): void {
   const { pool, peers } = context.node;
@@ -289,10 +292,11 @@ export function requestOrphans(context: Context): void {
 }
 
 /**
- * Asks a peer to send transactions that this node already has, because the response tells the node their order.
+ * Asks a peer to send transactions that this node already has. The node needs the response because it names each
+ * transaction's predecessor, the transaction that must come before it.
  *
- * IDs that do not fit into one message are dropped. Only a faulty peer causes that many IDs. With an honest peer, at
- * most one buffered transaction per queue of the peer's mempool waits for a transaction that is already final.
+ * Sends at most one message, and drops the IDs that do not fit. An honest peer never causes that many IDs: for each
+ * queue of that peer's mempool, at most one transaction is buffered here behind an already final predecessor.
  */
 function requestAgain(context: Context, from: PeerId, ids: readonly TxId[]): void {
   if (ids.length > 0) sendTo(context, [from], { type: "want", ids: ids.slice(0, IDS_PER_MESSAGE_MAX) });
@@ -317,9 +321,9 @@ export function onAnnounce(context: Context, from: PeerId, ids: readonly TxId[])
   const { node, out } = context;
   if (!mayDeliver(node, node.peers.get(from)) || !hasWindow(node)) return;
   const announced = new Set(ids);
-  // A buffered transaction may be waiting for this peer to deliver one of the announced transactions. Request such a
-  // transaction even if the mempool has it from another peer (a gap). An earlier request for it, or the response, may
-  // have been lost.
+  // Request an announced transaction if one of this peer's buffered transactions is waiting for it. Do so even if the
+  // mempool has a copy from another peer, because only this peer's copy ends the wait. The node may have requested the
+  // transaction before, but that request or its response may have been lost.
   for (const id of announced) noteGap(node.pool, node.mempool.early, from, id);
   requestGaps(context, from);
   // A buffered transaction waits for its predecessor, the transaction that must come before it. If the peer no longer

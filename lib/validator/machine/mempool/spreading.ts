@@ -79,9 +79,9 @@ export function onFlush(context: Context): void {
 }
 
 /**
- * Sends the transactions in the outbox towards the validators. Each transaction is sent with its predecessor, the
- * transaction that must come before it. If `predecessorToSend` finds no usable predecessor yet, the transaction stays
- * in the outbox.
+ * Sends the transactions in the outbox towards the validators. The message names each transaction's predecessor, the
+ * transaction that must be ordered before it. If this node cannot name a transaction's predecessor yet (see
+ * `predecessorToSend`), that transaction stays in the outbox.
  */
 export function forward(context: Context): void {
   const { node } = context;
@@ -112,12 +112,12 @@ export function forward(context: Context): void {
 }
 
 /**
- * Returns the peers in `to` that this node relies on to forward its transactions to the validators. The other peers get
- * the transactions with the flag `toAll`, which tells them not to forward.
- * - An observer that is connected to less than a quorum picks all peers in `to`.
- * - An observer that is connected to a quorum picks one validator, to forward to the unconnected validators. If every
- *   validator is either connected or has stopped voting (is "silent", P44), the observer picks no peer.
- * - A validator never sets `toAll`, so for a validator the result is all of `to`.
+ * Chooses which recipients (`to`) should forward this node's transactions to the other validators. The remaining
+ * recipients get the transactions with the flag `toAll`, which tells them not to forward.
+ * - An observer that is connected to less than a quorum chooses all recipients.
+ * - An observer that is connected to a quorum chooses one validator, so that the unconnected validators get the
+ *   transactions too. It chooses none if it is connected to every validator that is still voting (P44).
+ * - For a validator, the result is all recipients, because a validator never sets `toAll`.
  */
 export function forwardersAmong({ core, peers, table }: NodeState, to: readonly PeerId[]): readonly PeerId[] {
   const reached = new Set(to.flatMap((peer) => peers.get(peer)?.seat ?? []));
@@ -127,12 +127,12 @@ export function forwardersAmong({ core, peers, table }: NodeState, to: readonly 
 }
 
 /**
- * Picks the validators that forward an observer's large transactions, if the observer's uplink seems overloaded. It
- * seems overloaded once the observer's oldest transaction has been pending for a whole round timeout.
+ * Reduces an observer's upload when its uplink seems overloaded, that is, when its oldest transaction has been pending
+ * for a whole round timeout.
  *
- * Among the distant (high-latency) validators, the observer then announces large transactions to only f + 1, so that at
- * least one recipient is honest. The recipients forward the transactions over their own uplinks.
- * @returns those f + 1 validators, or null if the node announces to all validators
+ * The observer then announces its large transactions to only f + 1 of the distant (high-latency) validators. At least
+ * one of those is honest, and forwards the transactions to the others. Nearby validators still get every announcement.
+ * @returns the f + 1 chosen validators, or null if the node announces to all validators
  */
 export function spreadersAmong({ node, now }: Context, to: readonly PeerId[]): readonly PeerId[] | null {
   const { core, pool, peers, table } = node;
@@ -198,8 +198,8 @@ export function onRemind(context: Context): void {
   const to = towardsSeats(context);
   // First resend the proof that this node may submit, because a peer that lacks the proof ignores the announcement.
   if (late.length > 0) for (const peer of to) proveSubmitter(context, peer);
-  // Announce the transactions that are still pending. A peer will request only those that it has lost, because on each
-  // link the announcement arrives after the transactions that were sent earlier.
+  // Announce the transactions that are still pending. This does not make a peer request a transaction that is still in
+  // transit, because a link delivers in order: the transaction arrives before this announcement.
   announce(context, to, late);
 }
 

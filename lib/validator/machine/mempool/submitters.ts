@@ -23,9 +23,9 @@ const LEAVING = reject(
 );
 /**
  * P23: after a peer has delivered a forged validator set change, the node ignores that peer's changes for this long.
- * The peer is not reported as faulty, because honest peers forward transactions unverified, for example those from an
- * observer listed in `submitters`. The pause is shorter than the interval at which the peer resends its pending
- * transactions, so a valid change that was ignored gets another chance.
+ * The node does not report the peer as faulty, because an honest peer may have relayed the change without verifying it.
+ * If the node ignores a valid change during the pause, the change is not lost: the peer resends its pending
+ * transactions at an interval that is longer than the pause.
  */
 export const FORGED_PAUSE_MS = 2_000;
 

@@ -89,13 +89,14 @@ export const addSubmission = (node: NodeState, id: TxId, tx: Transaction, isChan
   logRefusal(node, id, isChange) ?? submitToPool(node.pool, id, tx);
 
 /**
- * Builds the write that stores these submissions. If a client submits a transaction a second time, the transaction is
- * written again. The client's response must wait until the transaction is durable, and the first write may not have
- * finished.
+ * Builds the write that stores these submissions.
  *
- * On a table with a deduplication window, the second write is skipped if the first write has finished. The node deletes
- * the stored transaction when it becomes final, or when the node skips ahead to a recent final block (an anchor). A
- * second write that ran after this deletion would bring the transaction back as pending.
+ * A duplicate submission is normally written again. The node may respond only once the transaction is durable, and the
+ * write of the first submission may still be in progress.
+ *
+ * On a table with a deduplication window, a duplicate is left out if its first write has finished. There, a second
+ * write could do harm. The node deletes the stored transaction when the transaction becomes final, or when the node
+ * skips ahead to a recent block. A write after that deletion would bring the transaction back as pending.
  */
 export const batchOf = ({ pool, table }: NodeState, taken: readonly Storing[]): WriteBatch => ({
   pool: taken
@@ -185,10 +186,11 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     const tx = (getsPending ? pooledTx(node.pool, id) : undefined) ?? bodyIn(node.blocks.assembly, id) ?? final.get(id);
     const isNews = (named: TxId | null | undefined) => ![named, undefined].includes(predecessorToSend(node.pool, id));
     if (tx === undefined) continue;
-    // If the request is urgent, this node sends the transaction a second time, even though the first copy may still be
-    // in transit. A request is urgent if this node is a validator and a proposed block lists the transaction. A request
-    // for a large transaction is urgent only if a round has also failed at this height. The reason is that a needless
-    // copy of a large transaction would delay the next round, and that delay would cause another needless copy.
+    // Normally this node ignores a request for a transaction that it has already sent and that may still be in transit.
+    // It sends a second copy only if `takeRequest` sees a reason, such as an urgent request. A request is urgent if
+    // this node is a validator and a proposed block lists the transaction. For a large transaction, a round must also
+    // have failed at this height, because a needless large copy would delay the next round and so provoke more
+    // requests.
     const isWorthIt = hasRoundFailed || encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
     const isUrgent = isWorthIt && node.core.seat !== null && bodyIn(node.blocks.assembly, id) !== undefined;
     if (sent !== undefined && !takeRequest(sent, id, context.now.monotonicMs, isNews, isUrgent)) continue;
@@ -196,9 +198,9 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     if (bytes > RESPONSE_BYTES_MAX) break;
     bodies.set(id, tx);
   }
-  // The flag `toAll` tells a validator that it need not forward the transactions. If this node is an observer, it sets
-  // the flag on its own transactions, because it has announced them to the other validators too. It omits the flag if
-  // the requester is one of the validators that it has picked to forward its transactions.
+  // Decide whether the response gets the flag `toAll`, which tells the requester not to forward the transactions. Only
+  // an observer sets the flag, and only on its own transactions, which it has already announced to the other
+  // validators. The observer omits the flag if it has chosen the requester to forward its transactions (`forwarders`).
   const to = node.core.seat === null ? towardsSeats(context) : [];
   const isAnnounced = to.includes(from) && [...bodies.keys()].every((id) => isOwn(node.pool, id));
   const forwarders = spreadersAmong(context, to) ?? forwardersAmong(node, to);

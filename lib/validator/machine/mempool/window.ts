@@ -51,10 +51,10 @@ export function isStale({ table, log, finalized }: NodeState, pendingAt: number)
 }
 
 /**
- * Returns the list of expired IDs to store together with an anchor (the recent final block to which the node jumps).
- * Storing the anchor deletes the stored mempool, so the list includes every pending transaction that was submitted to
- * this node. It even includes the few that {@link expirePending} keeps and stores again, because the node may crash
- * before that second write.
+ * Returns the transaction IDs to store as expired when the node skips ahead to a recent final block (an anchor). The
+ * write that stores the anchor deletes the stored mempool, so the list includes every pending transaction that was
+ * submitted to this node. {@link expirePending} later stores a few of those transactions as pending again. They are
+ * listed too, because the node may crash between the two writes.
  */
 export const expiredAtAnchor = ({ pool, mempool }: NodeState): TxId[] =>
   [...new Set([...mempool.expired, ...(pool.lanes.get("own")?.queue.keys() ?? [])])].slice(-EXPIRED_MAX);
@@ -74,9 +74,9 @@ export function expirePending(context: Context): void {
   noteDroppedAnswers(node);
   emptyPool(pool);
   node.mempool.early.clear();
-  // S16: send the peers an empty `hello`, which tells them that this node has lost its mempool (spreading.ts).
-  // Otherwise a peer would not resend the transactions that it has already sent. That peer's next transactions must
-  // follow those earlier ones, and so could not enter the mempool.
+  // S16: send the peers an empty `hello`, which tells them that this node has lost its mempool (spreading.ts). Without
+  // this message, a peer would not resend the transactions that it has already sent. The peer's later transactions
+  // would then be stuck, because this node adds a peer's transactions to the mempool only in order.
   sendTo(context, neighbours(context), { type: "hello", sealed: null });
   for (const request of node.admission.requests.values()) request.isCovered = false;
   for (const id of [...node.mempool.wants.byId.keys()]) got(node.mempool.wants, id);
@@ -89,10 +89,12 @@ export function expirePending(context: Context): void {
 }
 
 /**
- * Restores the list of expired transactions after a restart. Reports them in the trace again, because the node may have
+ * Adds transactions to the list of expired transactions, and reports them in the trace.
+ * @param stored the list that was stored before a restart. These IDs are reported again, because the node may have
  * stopped before it reported them.
- * @param reserved transactions that release 1.1.0 accepted from clients in the namespace that is now reserved for
- * validators' answers (decryption shares). No peer takes these transactions any more, so they expire too.
+ * @param reserved clients' transactions in the namespace that is now reserved for validators' decryption shares. No
+ * peer takes these transactions any more, so they expire too. They were accepted by release 1.1.0, or before an
+ * amendment enabled sealed transactions.
  */
 export function restoreExpired(context: Context, stored: readonly TxId[], reserved: readonly TxId[]): void {
   const { node, out } = context;

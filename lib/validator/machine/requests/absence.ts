@@ -36,10 +36,12 @@ export function noteVoter({ seating }: NodeState, table: ChainConfig, seat: Seat
 }
 
 /**
- * P31: returns the online seats whose votes a new validator set can rely on. From genesis version 3, being online is
- * not enough: this node must also have seen the validator vote. A validator that starts from a key file with a new
- * store is online, but does not vote until three more heights are decided (P36). If the new set had no quorum without
- * that validator, it could never decide those heights, and the table would stop for good.
+ * P31: returns the online seats whose votes a new validator set can rely on. From genesis version 3, this node must
+ * also have seen the seat's validator vote, because an online validator may be unable to vote.
+ *
+ * Example: a validator that starts from a key file with an empty store does not vote until three more heights are
+ * decided (P36). If the new set needed that validator for a quorum, those heights could never be decided, and the table
+ * would stop for good.
  */
 export function votingSeats(node: NodeState): readonly Seat[] {
   const { table, core, seating } = node;

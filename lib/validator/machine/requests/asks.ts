@@ -51,10 +51,11 @@ const isLinked = ({ peers }: NodeState, { signingKey }: Validator): boolean =>
 function priorityOf(node: NodeState, { id, change, approvals }: SeatRequest): number {
   const { own, vouches, leaving } = node.seating;
   if (own?.id === id) return 5;
-  // The priority comes mainly from signals that a single faulty validator cannot forge. A removal ranks higher if the
-  // validator being removed has approved it. A request to join ranks higher if this node's operator trusts the
-  // newcomer, or if this node is directly connected to the newcomer. Another operator's vouch (`vouched`) counts least,
-  // because any one validator can give it.
+  // Rank the request by signals that a single faulty validator cannot forge:
+  // - A removal ranks higher if the validator being removed has approved it.
+  // - A request to join ranks higher if this node's operator trusts the newcomer, or if the newcomer is connected to
+  //   this node.
+  // An approval that is marked as manual (`vouched`) adds only 1, because a single faulty validator can sign one.
   if (change.type === "remove") return approvals.has(change.seat) ? 3 : 0;
   if (vouches.has(change.newcomer.signingKey) || leaving?.successor === change.newcomer.signingKey) return 4;
   const vouched = [...approvals.values()].some((approval) => approval.vouched) ? 1 : 0;

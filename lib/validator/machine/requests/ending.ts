@@ -26,8 +26,8 @@ export function retract(node: NodeState, id: string): void {
   if (request === undefined) return;
   if (request.type === "motion") seating.requests.motions.delete(id);
   if (request.type === "revive") retractRevival(node);
-  // A vouch that gives a newcomer this validator's own seat is stored twice: in `vouches`, and in `leaving` as a
-  // request to hand the seat over. Ending either request therefore ends both.
+  // If the operator has given this validator's own seat to a newcomer, that decision is stored as two requests: trust
+  // in the newcomer's keys (`vouches`), and the wish to leave (`leaving`). Ending either request ends both.
   const key = request.type === "vouch" ? request.key : request.type === "leave" ? request.successor : undefined;
   if (key) seating.vouches.delete(key);
   if (key !== undefined && seating.leaving?.successor === key) Object.assign(seating, { leaving: null, own: null });
@@ -69,10 +69,11 @@ export function endOvertaken(node: NodeState, since: Height): void {
     // therefore stays until the validator set changes.
     if (isFulfilled(node, motion)) return corrects.length === 0 || newer.length > 0;
     if (motion.type === "remove") return newer.some(({ seats }) => !hasKey(seats, motion.key));
-    // End the motion if an amendment of the same parameter has become final after height `since`. If `seen` is null,
-    // this node does not know which changes became final. The parameters' values do not show that either, because an
-    // amendment can leave them equal, for example by revoking a key that was not listed. To be safe, the node then ends
-    // the motion if there was any change and the table has ever been amended.
+    // The motion asks for an amendment. End it if another amendment of the same parameter has become final after height
+    // `since`. `seen` is the change that became final, or null if this node cannot identify a single such change. In
+    // the null case, play safe: end the motion if any change has become final and the table has ever been amended.
+    // Comparing the parameters would not help, because an amendment can leave them unchanged, for example by revoking a
+    // key that was not listed.
     if (seen === null) return newer.length > 0 && table.isAmended === true;
     if (corrects.includes(changeIdOf(table.networkId, seen))) return false;
     return seen.type === "amend" && sharesSubject(seen.amendment, motion.amendment);

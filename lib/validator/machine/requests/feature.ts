@@ -1,7 +1,7 @@
 /**
- * P31, P41: connects the requests for a validator set change to the state machine, through two sets of hooks
- * ({@link Feature}). `SEAT_REQUESTS` handles the requests for a seat, and `OPERATOR_REQUESTS` handles the requests of
- * this validator's operator.
+ * P31, P41: the hooks through which the state machine calls the code for validator set changes (see {@link Feature}).
+ * `SEAT_REQUESTS` handles the requests to join or leave the validator set that peers exchange. `OPERATOR_REQUESTS`
+ * handles the requests that this validator's own operator makes.
  */
 
 import { countOf } from "@/lib/base/format";

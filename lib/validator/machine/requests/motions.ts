@@ -136,10 +136,10 @@ export function obstacleOf(context: Pick<Context, "node" | "features">, motion: 
 
 /**
  * Submits the approved change if it is this validator's turn, which is when the tip's height mod n equals its seat. If
- * the change became final without taking effect, it is submitted again.
+ * an earlier submission became final without taking effect, the validator submits the change again.
  *
- * The validators take turns so that the log normally gets only one copy of the change. Even seats that do not claim to
- * support the motion get a turn, because a faulty validator can lie about its support.
+ * The validators take turns so that the log normally gets only one copy of the change. The turns rotate over all n
+ * seats, not just over the motion's supporters, because a faulty validator can lie about being a supporter.
  */
 function submitInTurn(context: Context, open: MotionChange): void {
   const { node } = context;
@@ -155,9 +155,11 @@ function submitInTurn(context: Context, open: MotionChange): void {
 }
 
 /**
- * The length of the salt in a motion's transaction. The salt gives each submission of the change a new transaction ID.
- * A change takes effect only as the first transaction of a block, so a proposer that opposes the motion can put the
- * change second. Submitting the same ID again would then be refused as a duplicate. With 16 bytes of salt, there is
- * always an unused ID.
+ * The length of the salt in the transaction that carries out a motion (an amendment or a removal). The salt lets a
+ * validator submit the same change again under a new transaction ID.
+ *
+ * Resubmitting can be necessary because a change takes effect only as the first transaction of a block. A proposer that
+ * opposes the change can put it second, so that its ID becomes final without effect. With 16 bytes of salt, such a
+ * proposer cannot use up all the IDs.
  */
 const SALT_BYTES = 16;

@@ -42,8 +42,8 @@ function validateMotionRequest(node: NodeState, motion: Motion): string | undefi
   const replaced = replacedBy(node, { type: "motion", motion });
   const isPresent = isFulfilled(node, motion);
   const isReversal = isPresent && correctedBy(node, motion).length > 0;
-  // If the table already has the values that the motion asks for, the motion would change nothing. Accept it anyway if
-  // it replaces earlier requests, because an operator can withdraw those requests by asking for the current values.
+  // Accept a motion that asks for the table's current values, if the motion replaces earlier requests. Such a motion
+  // changes nothing itself. It is a way for the operator to withdraw those earlier requests.
   if (isPresent && !isReversal && replaced.length > 0) return undefined;
   const { motions } = node.seating.requests;
   const error = isReversal ? undefined : validateMotion(node, motion);
@@ -115,10 +115,11 @@ function announceStanding(context: Context): void {
 const isSame = (a: Standing, b: Standing | undefined): boolean => JSON.stringify(a) === JSON.stringify(b);
 
 /**
- * Writes the operator's requests to the store. The requests include this validator's report for a revival, if any.
- * @param promise the revival's new state, if this validator has just promised to follow a revival plan or has resumed
- * voting (reviving.ts). That state goes into the same write as the requests, so that a restart never finds the state of
- * one revival together with the report for another.
+ * Writes the operator's requests to the store. A request to revive a stuck table is stored together with this
+ * validator's report of its round and vote (reviving.ts).
+ * @param promise further data for the same write, present if this validator has just promised to follow a revival plan
+ * or has resumed voting. One write stores both, so that a crash cannot leave the promise from one revival next to the
+ * report from another.
  */
 function store({ node, now, out }: Context, promise: WriteBatch | undefined): void {
   const { requests } = node.seating;
@@ -241,8 +242,9 @@ export const nonReaders = (context: Context): readonly PeerId[] =>
   neighbours(context).filter((id) => !mayRead(context.node, context.node.peers.get(id)));
 
 /**
- * Sends this node's height to the peers that have just gained read access to the table through a vouch by this node's
- * operator (P42). Those peers also need the operator's requests, which `announceStanding` sends separately.
+ * P42: sends this node's height to the peers that have just gained read access to the table. A peer gains access when
+ * this node's operator vouches for it (declares trust in its keys). `announceStanding` separately sends those peers the
+ * operator's requests.
  * @param shutOut the peers that had no read access before the operator's request
  */
 export function greetAdmitted(context: Context, shutOut: readonly PeerId[]): void {

@@ -1,14 +1,16 @@
 /**
  * P43: revives a stuck table. A table is stuck if so many validators have lost memory (their stored votes) that the
- * others cannot form a quorum. The participants in a revival are all validators that the operators have not named as
- * absent. They agree in three steps on the round in which the table continues:
+ * others cannot form a quorum. All validators take part in a revival, except those that the operators name as absent.
+ * The participants agree in three steps on the round in which the table continues:
  * 1. Each participant publishes a report of its round and its newest finality vote. All reports together form the plan.
- * 2. Each participant promises the plan: it stores the plan, stops voting at this height, and tells its peers.
- * 3. Once all participants have promised the same plan, each one opens the plan, which means that it votes again.
+ * 2. Each participant promises to follow the plan: it stores the plan, stops voting at this height, and tells its
+ *    peers.
+ * 3. Once all participants have promised the same plan, each one resumes voting. The code calls this opening the plan.
  *
- * A survivor is a participant that has not lost memory. With at most n − q survivors, a revival may lose final blocks.
- * Such a revival starts a new era, which is a later range of round numbers. The round of a vote then shows whether the
- * vote is new or belongs to the lost blocks.
+ * A survivor is a participant that has not lost memory. With at most n − q survivors, possibly none of them voted for
+ * the newest final blocks, so the revival may lose those blocks. Such a revival continues in a new era, which is a
+ * range of round numbers that the table has not used before. A vote's round then shows whether the vote was cast before
+ * or after the revival.
  */
 
 import { type Bytes, fromHex } from "@/lib/base/bytes";
@@ -54,9 +56,10 @@ export function lostUntilOf(node: NodeState): Height {
 }
 
 /**
- * Returns the revival whose plan this validator has promised to follow, or under which it already votes; null if there
- * is none. If the revival was at height h, the function keeps returning it until block h + 2 is final, because a peer
- * that is one height behind still needs to hear of the revival.
+ * Returns the revival (restart of a stuck table) that this validator is committed to, or null. A validator is committed
+ * from the moment it promises to follow the revival's plan, and stays committed after it resumes voting. For a revival
+ * at height h, the result becomes null only when block h + 2 is final. Until then, a peer that is one height behind may
+ * still need to hear of the revival.
  */
 export const boundOf = ({ core: { revival, tip } }: NodeState): Revival | null =>
   revival !== undefined && tip.height <= revival.height + 1 ? revival : null;
@@ -72,9 +75,9 @@ export const stuckOf = (node: NodeState, without: readonly PublicKey[] = []): St
   lackOf(node, without, node.table.n - node.table.q);
 
 /**
- * Like {@link stuckOf}, but also returns a result if the table still seems to have a quorum. The result then lists the
- * validators that cannot vote, provided that at least one has lost its stored votes or is kept from voting with the
- * others by a revival. Such a table may turn out to be stuck once the operators name another validator as absent.
+ * Returns the validators that cannot vote, even if the others still seem to form a quorum (unlike {@link stuckOf}).
+ * Returns null if all validators can vote, or if those that cannot are merely offline. A table that seems to have a
+ * quorum may really be stuck, because a faulty validator can falsely claim to be voting.
  */
 export const weakenedOf = (node: NodeState): Stuck | null => lackOf(node, [], 0);
 
@@ -133,10 +136,10 @@ function expectsBlocks({ sync, core, joining, catchUp, finalized }: NodeState): 
 }
 
 /**
- * True if a revival has failed for lack of a block. If a participant has reported a finality vote, the revived table
- * must finalize that vote's block (`Plan.vote`). No round can succeed without the block and its attestation
- * certificate. If either is still missing after the revival's first round, the participant that reported the vote has
- * lied or has left.
+ * True if a revival has failed because a block is missing. A participant may report that it has cast a finality vote
+ * (precommit) for a block. The revived table must then finalize that block (`Plan.vote`), and needs both the block and
+ * its attestation certificate (a quorum of prevotes). If either is still missing after the revival's first round, that
+ * participant has lied or has left.
  */
 function lacksKeptBlock({ core: { revival, current } }: NodeState): boolean {
   if (revival?.height !== current.height || revival.finalRound === null || current.round <= revival.round) return false;
@@ -165,9 +168,9 @@ export function validateRevival(node: NodeState, tipId: BlockId, without: readon
 
 /**
  * Returns an error if a participant in the revival runs a software version older than 3.0.0. Call this function only
- * for a revival that may lose blocks. Such a revival starts a new era (range of round numbers), and older versions can
- * vote only in era 0. The revival is refused rather than run in era 0, because a faulty validator could otherwise force
- * an unsafe revival in era 0 by claiming to run an old version.
+ * for a revival that may lose blocks. Such a revival is safe only in a new era (range of round numbers), and older
+ * versions can vote only in era 0. There is no fallback to era 0, because a faulty validator could trigger that unsafe
+ * fallback by claiming to run an old version.
  */
 function validateReleases({ table, peers }: NodeState, without: readonly PublicKey[]): string | undefined {
   for (const { seat, standing } of peers.values()) {
@@ -192,12 +195,11 @@ export function requestRevival({ node, now }: Context, without: readonly PublicK
 /**
  * Limits how many rounds a revival may skip. A height has a finite number of rounds, and a validator that has promised
  * to continue in some round never returns to an earlier one. Without a limit, one participant could use up all rounds
- * by reporting a very high round. The value is used in three ways:
- * - Each time the operator requests a revival, the highest round that this validator may promise rises by this value.
- * - For each validator that the operators could still name as absent, this many rounds stay reserved at the end of the
- *   height. If that validator is faulty, it cannot use up the rounds that a later revival without it would need.
- * - With each request, this validator may also skip this many more eras (ranges of round numbers). The eras are counted
- *   from the validator's current era, or from the era for the present time if that is later.
+ * by reporting a very high round. The value sets three limits:
+ * - Each revival request from the operator lets this validator skip this many more rounds.
+ * - A revival must leave a height's last rounds unused: this many for each participant beyond a quorum. If a faulty
+ *   participant makes the revival fail, those rounds remain for another revival without that participant.
+ * - Each request also lets this validator skip this many more eras (ranges of round numbers). See `isEraPossible`.
  */
 const ROUNDS_PER_REQUEST = 256;
 
@@ -244,9 +246,9 @@ export interface Plan {
   readonly id: string;
   readonly round: Round;
   /**
-   * The reported finality vote with the highest round; null if there is none. The revived table finalizes this vote's
-   * block, unless the vote's round was nullified. If the revival may lose final blocks (`survivors` is at most n − q),
-   * the plan ignores any vote whose voter lacks the block.
+   * The newest finality vote (precommit) that any participant has reported; null if there is none. The revived table
+   * finalizes the block of this vote, unless a quorum had voted to give up the vote's round. If the revival may lose
+   * final blocks (`survivors` is at most n − q), a vote counts only if its voter still has the block.
    */
   readonly vote: RevivalReport["vote"];
   readonly survivors: number;
@@ -309,12 +311,12 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   const standings = [...participantsOf(node, own).values()];
   if (!standings.every((each) => each !== null)) return;
   const plan = planOf(node, standings);
-  // The plan may have changed since this validator promised to follow it:
-  // - If an operator has made a new request, peers may already have voted under the old plan. Rebuild this validator's
-  //   report (`refresh`), which also clears the record of which plan it has promised.
-  // - If only a participant's report has changed, that participant had not promised the old plan, so no peer can have
-  //   voted under that plan. Keep this validator's report, because rebuilding it would change the plan again, and the
-  //   reports might never settle.
+  // The plan is computed from all participants' reports, so it may have changed since this validator promised to follow
+  // it. There are two cases:
+  // - An operator has made a new request. Peers may already have voted under the old plan, so this validator starts
+  //   over: `refresh` rebuilds its report and clears `promised`.
+  // - Only a participant's report has changed. That participant had not promised the old plan, so no peer has voted
+  //   under it. This validator keeps its report, because a new report would change the plan again, possibly forever.
   if (hasOtherRequests(own, plan)) return refresh(node, own);
   if (!isPossible(node, plan, standings.length) || !isEraPossible(context, own.report, plan, standings)) return;
   if (standings.some((each) => hasOtherRequests(each, plan))) return;
@@ -366,9 +368,10 @@ function isEraPossible(
   if (era <= eraOf(own.round)) return true;
   if (plan.survivors > table.n - table.q)
     return all.filter(({ report }) => eraOf(report.round) === era).length > table.f;
-  // The new era must be less than `reach` eras after a base: the era that this validator is in, or the era for the
-  // present time if that is later. An era that the validator has only promised to enter is never the base. Otherwise a
-  // faulty validator could push the limit further with each new report.
+  // Limit how many eras (ranges of round numbers) the revival may skip. The limit, `reach`, is counted from the era
+  // that this validator is in, or from the era that its clock gives (`eraAt`) if that is later. Do not count from an
+  // era that the validator has only promised to enter, or a faulty validator could raise the limit with each new
+  // report.
   return era < Math.min(Math.max(eraOf(core.current.round), eraAt(now.wallMs)) + seating.requests.reach, ERAS_MAX);
 }
 

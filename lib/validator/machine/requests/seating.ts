@@ -1,9 +1,12 @@
 /**
- * P31: the validator's side of a validator set change (standIn.ts is the newcomer's side).
- * A validator receives newcomers' requests for a seat, and forwards them to its peers. It approves a request if the
- * seat's current validator is absent or is handing the seat to the newcomer, or if the local user has offered the seat
- * to the newcomer. If the local user has vouched for the newcomer (confirmed trust in its keys) for that seat, the
- * approval carries the `vouched` flag, which marks the approval as manual rather than automatic.
+ * P31: the validator's side of a validator set change (standIn.ts is the newcomer's side). A validator receives
+ * newcomers' requests for a seat, and forwards them to its peers. It approves a request in any of these cases:
+ * - The seat's current validator is absent.
+ * - The seat's current validator is handing the seat to the newcomer.
+ * - The local user has offered the seat to the newcomer.
+ *
+ * An approval is automatic, unless the local user has vouched for the newcomer (confirmed trust in its keys) for that
+ * seat. The approval is then manual, and carries the flag `vouched`.
  */
 
 import type { Bytes } from "@/lib/base/bytes";
@@ -163,9 +166,10 @@ export function repeatAsks(context: Context): void {
 }
 
 /**
- * P41: if the operator has asked to leave the table without a successor, renews the seat request that asks for this
- * validator's removal. The operator's decision lasts, but the seat request is lost in a restart, becomes invalid when
- * the validator set changes, and expires at a fixed height. In each case this function creates a new seat request.
+ * P41: if the operator has asked to leave the table without a successor, makes sure that a valid request to remove this
+ * validator's seat exists. The operator asks only once, but the request that the node sends to its peers does not last.
+ * It is lost in a restart, becomes invalid when the validator set changes, and expires at a fixed height. In each case
+ * this function sends a new request.
  */
 function renewRemoval(context: Context): void {
   const { node } = context;
@@ -178,10 +182,10 @@ function renewRemoval(context: Context): void {
 
 /**
  * P31: decides whether this validator approves a validator set change. Returns:
- * - `vouched` for a manual approval, given if the local user's vouch covers the change, or if the change removes a
- *   validator at that validator's own request;
- * - `unvouched` for an automatic approval, given if a newcomer replaces an absent or departing validator, and no vouch
- *   covers the change;
+ * - `vouched` (a manual approval) if the local user has vouched for the newcomer (trusts it) to take this seat, or if
+ *   the change removes a validator at that validator's own request;
+ * - `unvouched` (an automatic approval) if the newcomer replaces an absent or departing validator, and the user has not
+ *   vouched for it to take this seat;
  * - null if this validator does not approve the change.
  */
 function approvalKindFor(context: Context, { change, approvals }: SeatRequest): "vouched" | "unvouched" | null {

@@ -168,18 +168,18 @@ export function submitOwn(context: Context, ask: SeatRequest): void {
 }
 
 /**
- * P36: true if this node knows that its key had no seat before the node started. A key file can outlive its store, so a
- * key that had a seat may have signed votes that this store lacks.
+ * P36: true if this node can be sure that its key did not already have a seat when the node started. This matters if
+ * the key comes from a key file and the store is new: a key that had a seat may have signed votes that this store
+ * lacks.
  *
- * After the node starts, each validator reports its height. The node waits until q validators have reported heights at
- * or below the node's tip. If no validator set change up to the tip gives the key a seat, the key had no seat at the
- * start.
+ * After the node starts, each validator reports its height. The node waits until its own tip has reached the heights
+ * that a quorum (q) of validators reported. If no block up to the tip gives the key a seat, the key had none.
  *
- * To see why, suppose that a block gave the key a seat, and was final before the node started. A quorum voted for that
- * block. Any two quorums share an honest validator, so one of the q reported heights is at least the block's height.
- * The node's tip is then at least that high too, so the node would already have applied the block.
+ * Why this is enough: suppose that a block gave the key a seat before the node started. A quorum voted for that block.
+ * Any two quorums share an honest validator, so one of the q reported heights is at least that block's height. The
+ * node's tip has reached that height, so the node has applied the block and knows of the seat.
  *
- * Any q validators will do, so a validator that reports a false height cannot keep the newcomer out.
+ * The node waits for any q validators, not for all, so one false height cannot block the newcomer.
  */
 function provesUnseated({ node, out }: Context): boolean {
   const { seating, table, core } = node;

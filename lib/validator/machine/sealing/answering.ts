@@ -30,8 +30,9 @@ import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 
 /**
- * If an answer is still not final this many heights after it was signed, the validator resends it. After that, the
- * validator resends the answer each time the age of the answered block, measured in heights, has doubled.
+ * An answer is a transaction with this validator's key shares for one block. If the answer is still not final this many
+ * heights after it was signed, the validator resends it. Further resends back off exponentially: an answer to block 100
+ * that is resent at height 105 is resent again at 110, 120, 140, and so on.
  */
 const RESEND_HEIGHTS = 4;
 
@@ -51,10 +52,10 @@ export function restoreAnswering({ node, out }: Context): void {
 }
 
 /**
- * Records that this validator may owe answers (key shares) for blocks that it skipped and can never download, because
- * it has restarted its log at a recent block (the anchor). Sets `lostHeight` to the newest skipped height at which the
- * validator had a seat, unless that height is too old to answer. Call this function after the node has applied the
- * validator set changes up to the anchor.
+ * Records that this validator may owe answers (key shares) that it can never give. That happens when the node has
+ * skipped ahead to a recent block (the anchor), because the node can never download the blocks that it skipped. Sets
+ * `lostHeight` to the newest skipped height at which the validator had a seat, unless the deadline for answering that
+ * height has passed. Call this function after the node has applied the validator set changes up to the anchor.
  */
 export function oweBelowAnchor({ node }: Pick<Context, "node">, anchor: Height, tip: Height): void {
   if (!mayAnswer(node)) return;
@@ -162,10 +163,10 @@ export function onAnswering(context: Context, input: AnsweringInput): readonly H
   if (owed === undefined) return [];
   answering.owed.delete(height);
   if (answers === null) return markUnseen(node, height, height + 1).map((unread) => unread.height);
-  // Record in `answersEach` how many answer transactions this validator needed for the block. Every honest validator
-  // needs the same number, so the number shows when another validator has answered the whole block. Record nothing if
-  // these answers cover only some of the block's envelopes. That happens after a restart, when the validator skips the
-  // envelopes for which its answers are already final.
+  // Record how many answers (transactions with key shares) this validator needed to cover the whole block. Every honest
+  // validator needs the same number, so `answersEach` later shows whether another validator's answers are complete.
+  // Skip this if the answers cover only part of the block. That happens after a restart, if some of this validator's
+  // answers to the block were already final.
   const block = recentBlock(node, height);
   if (owed.txIds.length === block.envelopes) block.answersEach = answers.length;
   const ids = answers.map((tx) => {

@@ -27,12 +27,13 @@ const COPIES_MAX = 2;
 export const firstAnswerable = (tip: Height): Height => Math.max(1, tip + 1 - ANSWER_HEIGHTS_MAX);
 
 /**
- * True if the table, now at height `head`, may still need this validator's answers (key shares for envelopes). The
- * validator should then not skip ahead to a recent block, because it could never answer the blocks that it skips.
+ * True if the table may still need this validator's answers (its key shares for encrypted transactions). The validator
+ * should then not skip ahead to a recent block, because it could never answer the blocks that it skips.
  *
- * Decrypting a block's envelopes takes the shares of f + 1 validators, and the quorum that finalized the block may
- * include only f + 1 honest validators. This validator may be one of them for blocks up to `UNSTORED_MAX` heights
- * beyond its stored tip, because it may have voted that far.
+ * Decrypting a block takes the shares of f + 1 validators. The quorum that finalized the block may include only f + 1
+ * honest validators, so the shares of each honest voter may be needed. This validator may have voted for blocks up to
+ * `UNSTORED_MAX` heights above its stored tip. The result is true while any of those blocks can still be answered.
+ * @param head the height that the table has reached
  */
 export function mayOweAnswers(node: NodeState, head: Height): boolean {
   const tip = node.core.tip.height;
@@ -47,9 +48,9 @@ export function recentBlock({ answering: { recent } }: NodeState, height: Height
 }
 
 /**
- * True if the mempool may accept this answer without exceeding the limit per signer and answered block. The limit is
- * `COPIES_MAX` times the number of answers that the block's envelopes need, so an honest validator stays within it. A
- * faulty or former validator can sign any number of answers, and only this limit keeps them out of the log (P23).
+ * True if the mempool may accept this answer (a transaction with a validator's key shares for one block). For each
+ * block, a signer may send `COPIES_MAX` times as many answers as the block needs, which is enough for an honest
+ * validator. Without this limit, a faulty or former validator could fill the log with validly signed answers (P23).
  */
 export function hasRoomFor(node: NodeState, signer: PublicKey, id: TxId, { height, entries }: Answer): boolean {
   const { params } = node.table;

@@ -14,10 +14,12 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 /** The limit on the pending envelopes of all namespaces together, as a multiple of `sealedMax`. */
 const BLOCKS_PENDING = 2;
 /**
- * Limits one client's share of the pending envelopes. A client may add an envelope only while it has fewer than
- * `CLIENT_SHARE * room` envelopes pending, where `room` is how many more envelopes the total limit allows. The same
- * rule applies to each namespace, with a factor of 1. The client's factor is higher so that a client that serves
- * several namespaces, such as an application's backend, can still submit while one of those namespaces is flooded.
+ * Limits one client's share of the pending envelopes (encrypted transactions). A client may add an envelope only while
+ * its number of pending envelopes is below this factor times the number of free places. For example, with 50 free
+ * places, the client must have fewer than 150 pending.
+ *
+ * Each namespace has the same limit with a factor of 1. A client's factor is higher because one client, such as an
+ * application's backend, may serve several namespaces. It can then still submit while one of them is flooded.
  */
 const CLIENT_SHARE = 3;
 

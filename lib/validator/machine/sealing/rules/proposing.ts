@@ -18,17 +18,18 @@ import { type Context, feed } from "@/lib/validator/machine/state/context";
 import type { Build, NodeState } from "@/lib/validator/machine/state/state";
 
 /**
- * If a proposer's own answer to a block is still not final when that block is more than this many heights old, the
- * proposer puts no envelopes into its proposals. That gives its answers time to catch up.
+ * A proposer stops putting envelopes (encrypted transactions) into its blocks if it is more than this many heights
+ * behind with its answers (key shares). The lag is measured from the oldest block for which the proposer's own answers
+ * are not final. The pause gives those answers time to catch up.
  */
 const LATE_HEIGHTS = 32;
 /**
- * If a validator has still not signed its answers to a block that is more than this many heights old, the validator
- * stops attesting new blocks. Every quorum includes f + 1 honest validators. The chain therefore pauses until f + 1
- * honest validators have signed their answers, which is enough for decryption.
+ * A validator stops attesting (prevoting for) new blocks if it is more than this many heights behind with signing its
+ * answers (key shares for encrypted transactions). Every quorum includes f + 1 honest validators. The chain therefore
+ * pauses until f + 1 honest validators have signed their answers, which is enough for decryption.
  *
- * An answer counts only if it becomes final within `ANSWER_HEIGHTS_MAX` heights of its block. The chain pauses after
- * half of those heights, so that the other half remains for the answers to become final.
+ * The value is half of `ANSWER_HEIGHTS_MAX`, the deadline in heights by which an answer must be final. The other half
+ * is left for the signed answers to become final.
  */
 const OVERDUE_HEIGHTS = ANSWER_HEIGHTS_MAX / 2;
 /** The longest time that a proposer waits for answers, as a fraction of `roundMs`. */
@@ -149,11 +150,14 @@ export function clearBlocks(context: Context): void {
 }
 
 /**
- * True if the rules for sealed transactions allow this validator to attest the block. A faulty proposer can ignore
- * {@link envelopesInBlock}, so each validator also refuses a block in these cases:
- * - The block changes the validator set, and one of this validator's answers is neither final nor in the block.
- * - This validator has fallen more than `OVERDUE_HEIGHTS` behind with signing its answers.
- * - The block adds envelopes while a validator set change is pending, which would delay the change.
+ * True if the rules for sealed transactions allow this validator to attest (prevote for) the block. Each validator
+ * checks these rules itself, because a faulty proposer can ignore {@link envelopesInBlock}. The result is false in
+ * these cases:
+ * - The block changes the validator set, and one of this validator's answers (transactions with its key shares) is
+ *   neither final nor in the block.
+ * - This validator is more than `OVERDUE_HEIGHTS` heights behind with signing its answers.
+ * - The block is from round 0, and adds encrypted transactions while a validator set change is pending. Answering those
+ *   transactions would delay the change.
  */
 function mayAttest(node: NodeState, { header, txIds, body }: Assembled): boolean {
   const { table, answering } = node;
