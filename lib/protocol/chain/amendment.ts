@@ -14,8 +14,10 @@ import { DEDUP_WINDOW, type Params, validateParams } from "./params";
 import { unboundedParamsPart } from "./paramsCodec";
 
 /**
- * A change of a table's parameters: new values, and keys to add to or remove from a key list. Both lists are sorted, so
- * that equal amendments have equal bytes. {@link sortedAmendment} sorts them.
+ * A change of a table's parameters. `values` sets parameters by name. `keys` adds public keys to the access lists
+ * (`readers` and `submitters`), or removes keys from them.
+ *
+ * Both arrays must be sorted ({@link sortedAmendment}), so that equal amendments encode to equal bytes.
  */
 export interface Amendment {
   readonly values: readonly { readonly name: string; readonly value: number }[];
@@ -38,8 +40,9 @@ const NUMBERS = [
 ] as const;
 const OF_RULES = ["evm.workPerSecond", "evm.idleSeconds", "evm.keyless"] as const;
 /**
- * The parameters that an amendment can set, in the order in which they are applied. `evm.rules` comes before its own
- * fields (`OF_RULES`), because they can be set only once `evm.rules` exists.
+ * The parameters that an amendment can set, in the order in which they are applied. The order matters: setting
+ * `evm.rules` creates the object that holds `evm.workPerSecond`, `evm.idleSeconds` and `evm.keyless` (`OF_RULES`), so
+ * those three come last.
  */
 export const AMENDABLE = [...NUMBERS, ...KEY_LISTS, "evm.gasLimit", "evm.faucet", "evm.rules", ...OF_RULES] as const;
 export type Amendable = (typeof AMENDABLE)[number];
@@ -79,8 +82,8 @@ export function appliedParams(before: Params, seats: number, { values, keys }: A
     if (isListed) params = { ...params, [list]: [...(others ?? []), key].toSorted() };
     else if (others !== undefined) params = { ...params, [list]: others };
   }
-  // Validate with the default deduplication window, because the simulator's tables have windows that `validateParams`
-  // would refuse. The table's own window needs no check here, because no amendment changes it.
+  // Leave the table's own `dedupWindow` out of the validation, by substituting the default. No amendment can change
+  // that parameter, and the simulator's tables use values that `validateParams` would refuse.
   const error = validateParams({ ...params, dedupWindow: DEDUP_WINDOW }, seats) ?? validateLowering(before, params);
   if (error !== undefined) return err(error);
   return equalBytes(pack(unboundedParamsPart, before), pack(unboundedParamsPart, params)) ? err(NO_CHANGE) : ok(params);
@@ -105,9 +108,9 @@ function withValue(params: Params, name: Amendable, value: number): Result<Param
 }
 
 /**
- * The initial values of `evm.rules`, for an amendment that upgrades an Ethereum chain to version 2 of the derivation
- * rules (the "second rules"). Nodes of every release must compute the same amended parameters, so these values must
- * stay fixed even if the defaults for new tables change.
+ * The values that `evm.rules` starts with when an amendment upgrades the Ethereum chain from version 1 of its rules to
+ * version 2. Never change these values, even if the defaults for new tables change: nodes of every software release
+ * must compute the same parameters from the same amendment.
  */
 const INITIAL_RULES = { chainId: 0, workPerSecond: 25_000_000, idleSeconds: 10, development: false } as const;
 

@@ -43,7 +43,7 @@ export interface FinalityCertificate extends Quorum {
 }
 export interface NullificationCertificate extends Quorum {
   readonly type: "nullify";
-  /** reasons[i] is the reason for giving up the round that signers[i] gave in its signed vote. */
+  /** Why each signer voted to give up the round: `reasons[i]` is from the signed vote of `signers[i]`. */
   readonly reasons: readonly NullifyReason[];
 }
 
@@ -61,8 +61,8 @@ export const certificateKey = (certificate: Pick<Certificate, "type" | "height" 
 
 /** Builds a certificate from a quorum of votes that have the same kind, round and value. They may be in any order. */
 export function certificateFrom(votes: readonly Vote[]): Certificate {
-  // A validator already holds its counted votes in seat order. Sorting is skipped then, because copying and sorting
-  // take longer than everything else in this function.
+  // Skip the sort if the votes are already in seat order, which is how a validator keeps them. Copying and sorting
+  // would take longer than the rest of this function.
   const sorted = isAscending(votes) ? votes : [...votes].sort((a, b) => a.seat - b.seat);
   const first = sorted[0] as Vote;
   const { height, round } = first;
@@ -78,7 +78,7 @@ function isAscending(votes: readonly Vote[]): boolean {
   return true;
 }
 
-/** The votes a certificate is made of, each as its seat signed it. */
+/** Splits a certificate into the individual signed votes, one for each signer. */
 export function votesIn(certificate: Certificate): Vote[] {
   const { type, height, round, signers, signatures } = certificate;
   return signers.map((seat, i) => {

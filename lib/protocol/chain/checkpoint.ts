@@ -1,7 +1,8 @@
 /**
- * P34: a checkpoint is a block that a joining peer trusts, because a participant of the table has named it. It protects
- * against a long-range attack, in which former validators sign a second chain with their old keys. Without a
- * checkpoint, the joining peer could not tell which of the two chains came first.
+ * P34: a checkpoint is a block (height and ID) that a joining node takes on trust from a participant of the table, like
+ * the trusted hash of a CometBFT light client. It protects against a long-range attack, in which former validators sign
+ * a second chain with their old keys. Without a checkpoint, the joining node could not tell which of the two chains is
+ * the original.
  */
 import type { BlockId, Height, NetworkId } from "./ids";
 import { type Rejection, reject } from "./rejection";

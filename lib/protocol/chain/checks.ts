@@ -30,7 +30,8 @@ export interface Checks {
   readonly signatures: readonly SignatureCheck[];
   readonly vrf: VrfCheck | null;
   /**
-   * The message's commitment, if this node has verified it earlier. `vrf` is then null: no VRF proof is left to check.
+   * Set if the message contains a commitment (a round's VRF proof) that this node has already verified. Holds the
+   * verified copy, with its VRF output. `vrf` is then null, because the proof needs no second check.
    */
   readonly known: CheckedCommitment | null;
 }
@@ -44,11 +45,11 @@ export const UNKNOWN_SET = ignore("future", "got a message by validators that ar
 /** What the receiver already knows, so that nothing is verified twice (P23). */
 export interface CheckContext {
   readonly table: ChainConfig;
-  /** The configuration whose validator set decides `height`, or "unknown" if this node does not know that set (P30). */
+  /** The configuration with the validator set of `height`, or "unknown" if this node does not know that set (P30). */
   tableAt(height: Height): ChainConfig | "unknown";
   /**
-   * The current height. Commitments and proposals can be checked only at this height. Their check needs the VRF seed of
-   * their height, and this context has only the current height's seed (`seed`).
+   * The height that this node is deciding now. Proposals and commitments (VRF proofs) can be checked only for this
+   * height, because each height has its own VRF seed, and `seed` holds only the current one.
    */
   readonly height: Height;
   readonly seed: Seed;
@@ -58,8 +59,9 @@ export interface CheckContext {
    */
   holds(certificate: Certificate): boolean;
   /**
-   * Returns the vote that this node has already counted for the seat, height, round and kind of `like`, or null. That
-   * vote's signature needs no check, because the vote is this validator's own or was verified earlier.
+   * Looks for an already counted vote that has the same seat, height, round and type as the vote `like`. Returns null
+   * if there is none. The signature of a counted vote is known to be valid: this node has either made it or verified
+   * it.
    */
   counted(like: Vote): Vote | null;
 }
@@ -104,14 +106,13 @@ export function checksOf(
 }
 
 /**
- * P33: returns a context for checking a message of `height`. If this node does not know that height's validator set,
- * the context guesses that it is the current set.
+ * P33: returns a context for checking a message of `height`. If this node is behind, and does not know the validator
+ * set of that height yet, the returned context uses the current set as a guess.
  *
- * If a signature verifies under this guess, it shows only that a current validator has signed at a later height, so the
- * node starts to sync. The consensus core neither counts nor forwards the message. If the signature is this validator's
- * own, it proves that the validator has lost its stored votes (P17).
- *
- * If the signature does not verify, the sender is not blamed, because the guess may be wrong.
+ * - If the signature is valid under the guess, a current validator has signed at a later height, so this node starts to
+ *   sync. The consensus core neither counts nor forwards the message.
+ * - If that valid signature is this validator's own, the validator must have lost its stored votes (P17).
+ * - If the signature is invalid under the guess, the sender is not blamed, because the guess may be wrong.
  */
 function withGuess(context: CheckContext, height: Height): CheckContext {
   const { table, tableAt } = context;
@@ -132,9 +133,9 @@ export function mintVerified(
     checks.known ?? Object.assign({}, commitment, { beta: beta as Bytes });
   if (message.type === "commitment") return { ...message, commitment: withBeta(message.commitment) } as VerifiedMessage;
   if (message.type !== "proposal") return message as VerifiedMessage;
-  // If the proposal has no VRF output (neither `beta` nor `checks.known`), return it without the rest of its bundle.
-  // This happens only for a proposal that this validator's own seat has signed for a later height (P17). For such a
-  // proposal, `bundleChecks` lists only the proposal's signature, so the rest of the bundle is unverified.
+  // A proposal has no VRF output in only one case: this validator itself signed it for a later height, and has since
+  // lost its stored votes (P17). `bundleChecks` then asks only for the proposal's signature to be verified. The rest of
+  // the bundle (header, commitment, certificates) is unverified, so it is dropped here.
   if (beta === null && checks.known === null)
     return { type: "ownProposal", proposal: message.bundle.proposal } as VerifiedMessage;
   return {
@@ -146,14 +147,15 @@ export function mintVerified(
 function commitmentChecks(commitment: Commitment, context: CheckContext): Result<Checks, Rejection> {
   const { table, height, seed } = context;
   const { round, seat, proof } = commitment;
-  // A commitment of another height cannot be checked without that height's seed, so the sender is not blamed.
+  // This node has only the current height's VRF seed, so it cannot check a commitment of another height. The commitment
+  // may well be valid, so the node ignores it without blaming the sender.
   if (commitment.height !== height)
     return err(ignore("stale", `got a commitment of height ${commitment.height}, at ${height}`));
   const committer = committerOf(table, height, round);
   if (seat !== committer)
     return err(reject("wrong-committer", `got a commitment by seat ${seat}, want seat ${committer}`)); // P4
   const known = context.commitment(round);
-  // If the proof equals that of the round's known commitment, it is already verified and has the same VRF output.
+  // If this node has already verified the same VRF proof for this round, reuse that result.
   if (known !== undefined && equalBytes(known.proof, proof)) return ok({ signatures: [], vrf: null, known });
   const signed = signatures([commitment], context);
   if (!signed.ok) return signed;

@@ -1,7 +1,8 @@
 /**
- * The canonical binary encoding. Schemas are built from the parts below; every value has exactly one encoding, and
- * `decode` refuses every other byte string with a Rejection and never throws. lib/protocol/wire builds its messages
- * from the same parts.
+ * The protocol's canonical binary encoding. A `Part<T>` writes and reads one type of value, and combinators such as
+ * `struct` and `listUpTo` compose parts into the schema of a message. Every value has exactly one encoding. For any
+ * other bytes, `decode` returns a `Rejection`; it never throws. lib/protocol/wire builds its messages from the same
+ * parts.
  */
 import { utf8 } from "@scure/base";
 import type { Brand } from "@/lib/base/brand";
@@ -100,8 +101,8 @@ export function writeBytes(writer: Writer, value: Uint8Array): void {
 const NO_BYTES: Bytes = new Uint8Array(0);
 
 /**
- * Returns a copy of the bytes, not a view. A view would prevent the whole message's buffer from being freed for as long
- * as one small transaction from that message is in use (P23).
+ * Reads `length` bytes into a new array. A view (`subarray`) would save the copy, but would keep the whole message's
+ * buffer in memory: one small transaction could then keep a large message from being freed (P23).
  */
 function readBytes(reader: Reader, length: number): Bytes {
   if (length === 0) return NO_BYTES;
@@ -164,8 +165,8 @@ export const textUpTo = (maxBytes: number): Part<string> =>
 
 /** Encodes an object as the concatenation of its fields, in the order in which `fields` lists them. */
 export function struct<T extends object>(fields: { readonly [K in keyof T]: Part<T[K]> }): Part<T> {
-  // The loops index two parallel lists, because iterating over pairs would allocate an object for each field that is
-  // written or read.
+  // `keys` and `parts` are two parallel arrays, for speed. Iterating over [key, part] pairs would allocate an object
+  // each time a field is written or read.
   const keys = Object.keys(fields) as (keyof T)[];
   const parts = keys.map((key) => fields[key]);
   return {

@@ -1,7 +1,9 @@
 /**
- * Leader election: which validator is a round's committer (P4), and which proposer the committer's random value selects
- * (P6). The parameter `delegation` chooses between two rules, `fair` and `whitepaper`. The `whitepaper` rule follows
- * the paper as printed, and never selects the last seat.
+ * Leader election, in two steps. First, a rotation picks the round's committer, the validator that publishes a random
+ * VRF output (P4). Second, that output selects the round's proposer (P6).
+ *
+ * The parameter `delegation` chooses between two sets of formulas, `fair` and `whitepaper`. The `whitepaper` formulas
+ * are as printed in the paper, and never select the last seat.
  */
 
 import { unreachable } from "@/lib/base/assert";
@@ -12,8 +14,9 @@ import type { ChainConfig } from "./genesis";
 import type { Height, Round, Seat } from "./ids";
 
 /**
- * P4: the committer of a round. Under the `fair` rule the committer rotates with the height as well as the round.
- * Otherwise one validator would lead the first round of every height, and all those rounds would fail in its absence.
+ * P4: returns the round's committer, the validator whose VRF output selects the proposer. Under the `fair` rule, the
+ * committer rotates with both the height and the round. Under the `whitepaper` rule it rotates only with the round, so
+ * seat 0 is the committer of every height's first round. While seat 0 is offline, all those first rounds fail.
  */
 export function committerOf({ params, n }: Pick<ChainConfig, "params" | "n">, height: Height, round: Round): Seat {
   switch (params.delegation) {
@@ -46,7 +49,7 @@ let last: { readonly beta: Bytes | null; readonly modulus: number; readonly seat
   seat: 0,
 };
 
-/** The modulus that reduces β to a seat: n, or n − 1 under the whitepaper's rule. */
+/** The proposer's seat is the VRF output β modulo this number: n, or n − 1 under the `whitepaper` rule. */
 export function drawModulus({ params, n }: Pick<ChainConfig, "params" | "n">): number {
   switch (params.delegation) {
     case "fair":

@@ -8,14 +8,14 @@ import type { Params } from "./params";
 import type { Transaction } from "./transaction";
 
 /**
- * The namespace of answers, the transactions in which validators publish their decryption shares. It is directly below
- * the namespace for changes of the validator set.
+ * The namespace of "answers": the transactions in which validators publish their shares for decrypting sealed
+ * transactions. It is the second-highest namespace; the highest is reserved for changes of the validator set.
  */
 export const ANSWERS_NAMESPACE = 0xffff_fffe;
 
 /**
- * An answer holds a validator's decryption shares for one block. It counts only if it becomes final at most this many
- * heights after that block (P39).
+ * P39: the deadline, in blocks, for an "answer": the transaction in which a validator publishes its shares for
+ * decrypting a block's sealed transactions. An answer for block h counts only if it is included by height h + 256.
  */
 export const ANSWER_HEIGHTS_MAX = 256;
 
@@ -31,8 +31,8 @@ type Sealing = Pick<Params, "sealedMax">;
 type Tagged = Pick<Transaction, "namespace" | "payload">;
 
 /**
- * Whether the transaction counts as an envelope (a sealed transaction), even if it is malformed. A transaction is never
- * an envelope if its namespace is reserved, either for decryption shares or for changes of the validator set.
+ * Whether the transaction is an envelope (an encrypted, "sealed" transaction). Only the payload's tag is checked, so a
+ * malformed envelope counts too. The two highest namespaces are reserved, and never hold envelopes.
  */
 export const isEnvelope = (params: Sealing, tx: Tagged): boolean =>
   allowsSealing(params) && tx.namespace < ANSWERS_NAMESPACE && hasTag(tx.payload, ENVELOPE_TAG);

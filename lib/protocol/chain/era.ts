@@ -1,8 +1,10 @@
 /**
  * P43: round numbers are divided into eras of `ROUNDS_MAX` (8,192) rounds each: era 0 has rounds 0 to 8,191, and so on.
- * A table starts in era 0. Operators can restart a stuck table, which is called a revival. If the revival may lose
- * final blocks, the table jumps to a later era. Every vote's signature covers its round, so the round shows whether the
- * vote was signed before or after that revival.
+ * A table starts in era 0.
+ *
+ * Eras exist for revivals. In a revival, operators restart a table that can no longer form a quorum. If the revival
+ * might discard final blocks, the table continues in a later era. Every vote contains its signed round number, so nodes
+ * can recognize the votes from before the revival, and ignore them.
  */
 import type { Round } from "./ids";
 import { ROUNDS_MAX } from "./status";
@@ -25,10 +27,11 @@ const CLOCK_START_MS = 1_735_689_600_000;
 const HOUR_MS = 3_600_000;
 
 /**
- * Converts a time to an era number: the hours since the start of 2025. When a revival (restart of a stuck table) begins
- * a new era, it chooses at least the era number of the current time. It thus avoids the eras of earlier revivals, even
- * if no validator remembers them. The result is capped at half of `ERAS_MAX`, so that a clock that is far ahead cannot
- * use up the eras that later revivals need.
+ * Converts a time to an era number: the hours since the start of 2025. When operators restart a stuck table in a new
+ * era (a range of round numbers), the new era is at least this number. Time only advances, so the restart avoids the
+ * eras of earlier restarts, even if no validator remembers those eras.
+ *
+ * The result is capped at half of `ERAS_MAX`, so that a clock set far in the future cannot use up all eras.
  */
 export const eraAt = (wallMs: number): number =>
   Math.min(Math.floor((wallMs - CLOCK_START_MS) / HOUR_MS), ERAS_MAX / 2);

@@ -1,7 +1,8 @@
 /**
  * E15: the accounts with code and storage in the initial state of an Ethereum chain, like `alloc` in a geth genesis.
- * They are too large for the table's genesis, which every receipt contains. So their encoding is split into pieces,
- * which are submitted as transactions, and the genesis lists only the hashes of the pieces.
+ * The accounts are not stored in the table's genesis, which must stay small because every transaction receipt includes
+ * a copy of it. Instead, the encoded accounts are split into pieces, and each piece is submitted as a transaction. The
+ * genesis lists only the hashes of the pieces.
  */
 import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -46,9 +47,8 @@ function validateAlloc(alloc: Alloc): string | undefined {
     if (address <= (alloc[at - 1]?.address ?? "")) return `got the account 0x${address} twice or out of order`;
     if (code.length > CODE_BYTES_MAX)
       return `got ${code.length} bytes of code for 0x${address}, want at most ${CODE_BYTES_MAX}`;
-    // An account with storage but no code is refused. A contract could later be created at that account's address, and
-    // then self-destruct. The self-destruct would have to delete the account's storage, but the EVM engine never
-    // deletes storage.
+    // Refuse an account that has storage but no code, because the EVM engine cannot delete storage. A contract could
+    // later be created at this address and then self-destruct, and the engine would have to delete this storage.
     if (code.length === 0 && storage.length > 0)
       return `got storage without code for 0x${address}, want both or only code`;
     const repeated = storage.find(({ slot }, place) => slot <= (storage[place - 1]?.slot ?? ""));

@@ -20,22 +20,25 @@ export interface EvmParams {
   /** The funded accounts, in ascending order of their addresses. */
   readonly accounts: readonly FundedAccount[];
   /**
-   * The rules that derive the Ethereum chain from the table's blocks have two versions. If this field is present, nodes
-   * use version 2 (the "second rules") with these settings. Otherwise they use version 1.
+   * Selects the version of the rules by which nodes derive the Ethereum chain from the table's blocks. If present,
+   * nodes use version 2 (the "second rules") with these settings. If absent, they use version 1.
    */
   readonly rules?: EvmRules | undefined;
   /** If present, this chain continues from the state of another table's Ethereum chain (E21). */
   readonly carriedFrom?: CarriedFrom | undefined;
   /**
-   * If present, the chain settles on a Layer 1 through a bridge that trusts a committee's signatures. The bridge is
-   * meant for test networks.
+   * If present, the Ethereum chain is a Layer 2, with a bridge to this Layer 1. The bridge trusts the signatures of a
+   * committee, and is meant only for test networks.
    */
   readonly l1?: L1Params | undefined;
 }
 
 export interface L1Params {
   readonly chainId: number;
-  /** How long a deposit may stay unexecuted before the portal, which is the bridge contract on Layer 1, freezes. */
+  /**
+   * The time that this chain has to execute a deposit from Layer 1. If the chain misses the deadline, the portal (the
+   * bridge contract on Layer 1) freezes permanently.
+   */
   readonly deadlineSeconds: number;
   /** The version of the portal, the bridge contract on Layer 1 (B5). Absent for version 1. */
   readonly portal?: 2 | undefined;
@@ -48,11 +51,11 @@ export const PORTAL_VERSION = 2;
 export const L1_RANGES = { chainId: [2, Number.MAX_SAFE_INTEGER], deadlineSeconds: [10, 30 * 86_400] } as const;
 
 /**
- * The Ethereum state of an old table, from which a new table's Ethereum chain continues. All hashes are 64 hexadecimal
- * digits without `0x`.
+ * Identifies the state of an old table's Ethereum chain that a new table takes over as its initial state (E21). All
+ * hashes are 64 hexadecimal digits without `0x`.
  */
 export interface CarriedFrom {
-  /** The old table's network ID. The state was taken after the old table's block with this `height` and `logRoot`. */
+  /** The old table's network ID. `height` and `logRoot` identify the old table's last block that the state includes. */
   readonly networkId: string;
   readonly height: number;
   readonly logRoot: string;
@@ -70,8 +73,8 @@ export interface EvmRules {
   /** The chain ID. If it is 0, the chain ID is derived from the network ID (E1). */
   readonly chainId: number;
   /**
-   * The execution budget per second, in units of "work" (E11). One unit is about the CPU time that the slowest ordinary
-   * contract code takes per unit of gas.
+   * The chain's execution budget per second (E11). The unit, called "work", measures CPU time: one unit is about the
+   * time that the slowest ordinary contract code needs to spend one gas.
    */
   readonly workPerSecond: number;
   /**
@@ -84,8 +87,9 @@ export interface EvmRules {
   /** Whether any submitter may create blocks on demand and change the chain's time (E14). Only a devnet sets it. */
   readonly development: boolean;
   /**
-   * More accounts for the initial state (E15). Their encoding is too large for the genesis, so it is split into pieces,
-   * and only the pieces' hashes are listed here (evmAlloc.ts). If present, the list is not empty.
+   * The hashes of the data that defines further accounts of the initial state, with code and storage (E15). That data
+   * is too large for the genesis, so it is split into pieces and submitted as transactions (evmAlloc.ts). The list has
+   * one hash for each piece, and is never empty.
    */
   readonly alloc?: readonly string[] | undefined;
 }
@@ -199,9 +203,9 @@ function validateL1(evm: EvmParams, l1: L1Params, maxTxBytes: number): string | 
 }
 
 /**
- * Checks the parameters of an Ethereum chain that continues another table's chain. The chain ID may have 32 bits
- * instead of the usual 31, so that the old chain's ID can be kept: a chain that began without `evm.rules` has a 32-bit
- * ID.
+ * Checks the parameters of an Ethereum chain that continues another table's chain. The new chain keeps the old chain's
+ * ID, so `chainId` may have 32 bits here instead of the usual 31. The extra bit is for old chains that began without
+ * `evm.rules`, whose IDs have 32 bits.
  */
 function validateCarried({ accounts, rules }: EvmParams, { height, blockNumber }: CarriedFrom): string | undefined {
   if (rules === undefined || rules.alloc !== undefined || accounts.length > 0)
@@ -299,7 +303,8 @@ export const l1Part: Part<L1Params> = struct<Omit<L1Params, "portal">>({ chainId
 export const portalVersionPart: Part<2> = choiceOf("evm.l1.portal", [2] as const);
 
 /**
- * The encoding of `evm` without `rules`, `carriedFrom` and `l1`, which are separate named parameters (paramsCodec.ts).
+ * The encoding of the `evm` parameter, except for its fields `rules`, `carriedFrom` and `l1`. paramsCodec.ts encodes
+ * each of those three as a parameter of its own.
  */
 export const evmPart: Part<EvmParams> = struct<Omit<EvmParams, "rules" | "carriedFrom" | "l1">>({
   namespace: u32,

@@ -8,15 +8,15 @@ interface Versioned {
 }
 
 /**
- * True for genesis version 3. Use it for formats, and for rules that tables of versions 1 and 2 lack. If one of the
- * more specific predicates below fits, prefer that predicate.
+ * True if the table has genesis version 3. Use this function to choose a data format. To test for a feature, prefer a
+ * predicate that names the feature, such as `isPrunable`, if there is one below.
  */
 export const isGenesisVersion3 = (params: Versioned): params is { readonly dedupWindow: number } =>
   params.dedupWindow !== undefined;
 
 type Feature = typeof isGenesisVersion3;
 
-/** True if the log never fills up. Its positions then need 64 bits. */
+/** True if the log of final transactions has no size limit. A position in such a log needs 64 bits instead of 32. */
 export const hasUnboundedLog = (params: Versioned): boolean => isGenesisVersion3(params);
 
 /** P20: true if nodes remember only the most recent `dedupWindow` final transaction IDs, and forget older IDs. */

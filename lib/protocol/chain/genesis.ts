@@ -1,8 +1,11 @@
 /**
- * The genesis (P1): the first validators and the parameters of a chain. Its hash is the network id, which is part of
- * every signed byte string, VRF input and transaction id, so that no signature is valid on another chain. In version 1
- * the set of validators is fixed; in version 2 it can change (P28), and headers commit to namespaces (P27). Version 3
- * has an unbounded log (P20) and named parameters.
+ * The genesis (P1): the first validators and the parameters of a chain. Its hash is the network ID. Signed messages,
+ * VRF inputs and transaction IDs all depend on the network ID, so they cannot be replayed on another chain.
+ *
+ * There are three genesis versions:
+ * 1. The validator set is fixed.
+ * 2. The validator set can change (P28), and each header has a Merkle root of its block's namespaces (P27).
+ * 3. In addition, the transaction log has no size limit (P20), and optional parameters are encoded by name.
  */
 import { err, ok, type Result } from "@/lib/base/result";
 import { codec, listUpTo, type Part, struct, u8, u64 } from "./codec";
@@ -47,7 +50,7 @@ export interface ChainConfig {
   /** The parameters in effect. They are those of the genesis, unless `isAmended` is set (P40). */
   readonly params: Params;
   readonly isAmended?: true;
-  /** The validators in seat order, and the first height that they decide (P28). */
+  /** The validators, in seat order. `from` is the first height at which this set votes (P28). */
   readonly validators: readonly Validator[];
   readonly from: Height;
   /** The hash that identifies this set in headers. Null if the table's set is fixed. */

@@ -1,15 +1,18 @@
 /**
- * P40: limits that exclude parameter values that can do lasting harm. A validator neither requests nor signs an
- * amendment that sets a harmful value. The limits are not rules of block validity, because existing chains may contain
- * such values. If a table already has a harmful value, an amendment may keep the value or make it less harmful.
+ * P40: guards against parameter values that are valid but can do lasting harm, such as freezing the bridge. A validator
+ * neither requests nor signs an amendment (a change of parameters) that sets such a value.
+ *
+ * A block with a harmful amendment is still valid, because existing chains may already contain one. If a table already
+ * has a harmful value, an amendment may keep the value or make it less harmful.
  */
 import type { Params } from "./params";
 
 /**
- * The highest harmless `maxDriftMs` on a table with an Ethereum chain. A proposer can set its block's timestamp up to
- * `maxDriftMs` into the future. The table's timestamps then barely advance until real time has caught up. Meanwhile the
- * Ethereum chain's own clock keeps running, but stops once it is 60 seconds ahead of those timestamps (E12). With a
- * drift of more than 60 seconds, that clock could therefore stand still.
+ * The highest harmless `maxDriftMs` on a table with an Ethereum chain. A higher value would let one proposer stop the
+ * Ethereum chain's clock:
+ * 1. The proposer dates its block `maxDriftMs` in the future.
+ * 2. Block timestamps never go back, so they barely advance until real time has caught up.
+ * 3. The Ethereum clock keeps running meanwhile, but stops when it is 60 seconds ahead of the block timestamps (E12).
  */
 export const EVM_DRIFT_MS_MAX = 60_000;
 /**
@@ -18,9 +21,9 @@ export const EVM_DRIFT_MS_MAX = 60_000;
  */
 export const BLOCK_TXS_LOW = 100;
 /**
- * The shortest harmless deadline for executing a deposit from Layer 1, in rounds of `roundMs`. The portal (the bridge
- * contract on Layer 1) freezes if the deadline is missed. Validators report a deposit, execute it and vote on the
- * result in separate blocks, and each block may need several rounds.
+ * The deadline for executing a deposit from Layer 1 must be at least this many times `roundMs`. A missed deadline
+ * freezes the portal (the bridge contract on Layer 1). A deposit needs that much time because it takes separate blocks
+ * to report it, execute it and vote on the result, and each block may take several rounds.
  */
 const DEADLINE_ROUNDS_MIN = 10;
 /**
@@ -30,11 +33,11 @@ const DEADLINE_ROUNDS_MIN = 10;
 const DEPOSIT_WORK_MIN = 17_000_000;
 
 /**
- * Checks that `maxDriftMs` is harmless. Both amendments and new tables must pass this check.
+ * Refuses a `maxDriftMs` so large that one proposer could stop the Ethereum chain's clock. Both amendments and new
+ * tables must pass this check.
  *
- * The other check for harm, `validatePortal`, is not required of a new table. Its founders may want to test how users
- * recover their funds on Layer 1. For that test they need a short deposit deadline, because a missed deadline is what
- * freezes the bridge contract.
+ * A new table need not pass this file's other check, `validatePortal`, which keeps the bridge contract from freezing. A
+ * test table may be meant to freeze, so that its users can try out recovering their funds on Layer 1.
  */
 export const validateDrift = ({ evm, maxDriftMs }: Params): string | undefined =>
   evm !== undefined && maxDriftMs > EVM_DRIFT_MS_MAX

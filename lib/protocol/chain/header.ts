@@ -1,8 +1,10 @@
 /**
- * The block header. Votes sign its hash, which covers the parent, the commitment and, through the log root, all
- * transactions so far in their order. Headers of version 2 also commit to the namespaces of the block (P27) and to the
- * validators of the next height (P28). Version 3 widens the log size to 64 bits. The first byte tells the versions
- * apart: versions 2 and 3 begin with their version number, and version 1 with the height, whose first byte is 0.
+ * The block header. Its hash is the block ID, which votes sign. The header commits to the parent block, to the round's
+ * VRF proof, and, through `logRoot`, to all transactions so far and their order.
+ *
+ * Version 2 adds the block's namespaces (P27) and the validator set of the next height (P28). Version 3 widens
+ * `logSize` to 64 bits. An encoded header of version 2 or 3 starts with its version number. A header of version 1 has
+ * no version byte: it starts with the height, whose first byte is always 0.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { codec, fixedBytes, type Part, struct, u8, u32, u64 } from "./codec";
@@ -25,7 +27,7 @@ import {
 import { VRF_PROOF_BYTES } from "./seed";
 
 export interface Header {
-  /** Present only in version 3. Headers of versions 1 and 2 omit this field, so that their JSON form is unchanged. */
+  /** The header's version, present only if it is 3. Headers of versions 1 and 2 have no such field, also in JSON. */
   readonly version?: 3 | undefined;
   readonly height: Height;
   /** The round in which the block was first proposed. It does not change if the block is re-proposed later. */

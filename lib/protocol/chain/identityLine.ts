@@ -1,6 +1,7 @@
 /**
- * The public half of a key file as one line, which operators exchange: `rt1`, then the signing key, the VRF key and a
- * checksum in hexadecimal. The checksum catches a typing or copying mistake before the keys become part of a genesis.
+ * An identity line is a validator's public keys as one line of text, for operators to send to each other. It consists
+ * of `rt1`, then the signing key, the VRF key and a checksum in hexadecimal. The checksum catches a typing or copying
+ * mistake before the keys become part of a genesis.
  */
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { hashIn } from "@/lib/base/pasted";

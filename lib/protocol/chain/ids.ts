@@ -8,7 +8,7 @@ import { type Hash, hexOf, type Part } from "./codec";
 
 export type Height = number;
 export type Round = number;
-/** A validator's index 0 … n − 1 in the set that decides a height (P28). */
+/** A validator's index in the validator set, from 0 to n − 1. The set can differ from height to height (P28). */
 export type Seat = number;
 
 export type NetworkId = Brand<Hash, "NetworkId">;
@@ -20,7 +20,7 @@ export type Seed = Brand<Hash, "Seed">;
 export type LogRoot = Brand<Hash, "LogRoot">;
 /** RFC 9162 root over the namespaces of a block (P27). */
 export type NamespaceRoot = Brand<Hash, "NamespaceRoot">;
-/** Identifies a validator set, together with the first height that the set decides (P28). */
+/** The hash of a validator set. It covers the validators and the first height at which they vote (P28). */
 export type SetHash = Brand<Hash, "SetHash">;
 /** Identifies a change of the validator set (P29). */
 export type ChangeId = Brand<Hash, "ChangeId">;

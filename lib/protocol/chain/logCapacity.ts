@@ -1,7 +1,7 @@
 /**
- * P19: the limits that apply when a bounded log is nearly full. A block is valid as long as the log stays within
- * `maxLogSize` (P20). The limits in this file are lower and do not affect validity. Each validator applies them only to
- * the blocks that it proposes and the transactions that are submitted to it.
+ * P19: what nodes do when the transaction log nears its maximum size, `maxLogSize` (genesis versions 1 and 2). Nodes
+ * stop accepting and proposing ordinary transactions somewhat before that size, at the limits in this file. These
+ * limits are local policy: another validator's block is valid as long as the log stays within `maxLogSize` (P20).
  */
 import type { Params } from "./params";
 
@@ -12,17 +12,17 @@ interface Table {
 }
 
 /**
- * The fraction of `maxLogSize` that is set aside for each of two areas at the end of the log: the reserve (see
- * {@link RESERVE_MAX}) and the margin (see {@link MARGIN_MAX}).
+ * Two areas at the end of the log are held back from normal use. Each takes this fraction of `maxLogSize`, up to a cap:
+ * {@link RESERVE_MAX} for the "reserve", and {@link MARGIN_MAX} for the "margin".
  */
 const FRACTION = 1 / 32;
 /** The maximum size of the reserve: the last log entries, which only changes of the validator set may use. */
 const RESERVE_MAX = 256;
 /**
- * The maximum size of the margin: the log entries just before the reserve, which nodes do not count as free when they
- * accept transactions. A node that is offline does not see the log fill up, and keeps accepting transactions from its
- * clients. The margin leaves room in the log for those transactions. 32,768 is the most transactions that a mempool
- * holds from its own clients.
+ * The maximum size of the margin. Nodes stop accepting transactions this many log entries before proposers stop
+ * including them. The margin leaves room for the transactions of a node that was offline: such a node did not see the
+ * log fill up, and kept accepting transactions. 32,768 is the most transactions that one mempool holds from its own
+ * clients.
  */
 const MARGIN_MAX = 32_768;
 const WARNING_FRACTION = 0.8;

@@ -1,13 +1,14 @@
 /**
- * A part of the log: consecutive transaction ids, and the heights of their blocks (P22). A validator that knows all ids
- * can detect a repeated transaction, so it can vote before it has downloaded the blocks.
+ * A `LogPart` is a slice of the log of final transactions: consecutive transaction IDs, and the heights of their blocks
+ * (P22). A validator that is catching up can download these IDs first, and start voting before it has the blocks. The
+ * IDs are enough to detect a proposal that repeats a final transaction.
  */
 import { listUpTo, type Part, struct, u32, u64 } from "./codec";
 import { type Height, type TxId, txIdPart } from "./ids";
 import { type Rejection, reject } from "./rejection";
 
 export interface LogPart {
-  /** The height and transaction count of each block that `ids` come from, by height. Empty blocks are not listed. */
+  /** Which blocks the `ids` belong to, in ascending order of height. Empty blocks are not listed. */
   readonly filled: readonly Filled[];
   readonly ids: readonly TxId[];
 }
@@ -40,9 +41,9 @@ export function validateLogPart({ filled, ids }: LogPart, from: Height, until: H
 }
 
 /**
- * Clamps the heights so that they ascend and lie in [from, until). A node calls this before it sends heights to a peer,
- * because the peer would blame the node for malformed heights. The node's list can be malformed if it covers blocks
- * that are not downloaded yet: their heights are as another peer reported them, and unverified.
+ * Clamps the heights so that they ascend and lie in [from, until). A node calls this before it sends the list to a
+ * peer. For blocks that the node has not downloaded yet, the heights are another peer's unverified claims, and may be
+ * out of order. If the node passed them on unchanged, the receiver would blame the node.
  */
 export function inOrder(filled: readonly Filled[], from: Height, until: Height): Filled[] {
   const ordered: { height: Height; count: number }[] = [];
@@ -71,7 +72,10 @@ export function cutFilled(filled: readonly Filled[], begin: number, end: number)
   return inside;
 }
 
-/** The height of the block that contains a `LogPart`'s id at index `place`, given that part's `filled` list. */
+/**
+ * Returns the height of the block that contains the transaction `ids[place]` of a `LogPart`.
+ * @param filled the `filled` list of the same `LogPart`
+ */
 export function heightAt(filled: readonly Filled[], place: number): Height {
   let end = 0;
   for (const { height, count } of filled) {

@@ -1,6 +1,7 @@
 /**
- * The consensus messages. A proposal comes in a bundle with the header, ids and certificates that its receiver needs to
- * check it; these are not part of the signed value (P7).
+ * The consensus messages. A proposal is sent in a "bundle", together with what the receiver needs to check it: the
+ * block's header, its transaction IDs and certificates. The proposer signs only the proposal, not the whole bundle
+ * (P7).
  */
 import type { Brand } from "@/lib/base/brand";
 import type { Bytes } from "@/lib/base/bytes";
@@ -13,7 +14,7 @@ import { PARAMS } from "./params";
 import { type Status, statusPart } from "./status";
 import { type Commitment, commitmentPart, type Proposal, proposalPart, type Vote, votePart } from "./votes";
 
-/** A message whose signatures and proofs were checked (checks.ts). The core accepts no other. */
+/** A message whose signatures and proofs were checked (checks.ts). The consensus core accepts only messages of this type. */
 export type Verified<T> = Brand<T, "Verified">;
 
 /** A commitment whose VRF proof was checked, with its output β, which selects the proposer (P6). */
@@ -25,9 +26,12 @@ export interface ProposalBundle<C extends Commitment = Commitment> {
   readonly proposal: Proposal;
   readonly header: Header;
   readonly txIds: readonly TxId[];
-  /** The commitment of the proposal's round, which selected its proposer. */
+  /** The VRF proof ("commitment") of the proposal's round. Its output selected the proposer. */
   readonly commitment: C;
-  /** For a re-proposed ("carried") block, its attestation certificate from round `carriedFrom`; otherwise null. */
+  /**
+   * If the block is re-proposed from an earlier round (`proposal.carriedFrom`), the quorum of attestations (prevotes)
+   * that it got in that round. Null for a new block.
+   */
   readonly attestation: AttestationCertificate | null;
   /**
    * Certificates that prove that earlier rounds of this height have failed. For a new block, they cover all earlier
@@ -49,8 +53,9 @@ export interface OwnProposal {
 }
 
 /**
- * The most nullification certificates in one bundle. The receiver fetches any others through Status (P13). With 64
- * seats, 16 certificates take about 70 KiB.
+ * The most nullification certificates (proofs that a round has failed) that are sent along with one proposal. A
+ * receiver that needs more gets them in response to its Status message (P13). With 64 seats, 16 certificates take about
+ * 70 KiB.
  */
 export const BUNDLED_NULLIFICATIONS_MAX = 16;
 

@@ -1,7 +1,7 @@
 /**
- * The format of a move: a JSON action that a seat signs and submits through the SDK's `replicate`
- * (docs/specification/moves.md). Validators treat a move as an ordinary payload. The payload is text, so that the
- * dashboard can display it.
+ * The format of a move: an application's action, such as a move in a game, written as JSON and signed with a
+ * validator's key. Applications submit moves through the SDK's `replicate` (docs/specification/moves.md). To consensus,
+ * a move is an ordinary transaction payload. The payload is text, so that the dashboard can display it.
  */
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import { ascii } from "@/lib/protocol/crypto/hash";

@@ -19,7 +19,10 @@ export interface ProvenEntry extends NamespaceEntry {
 }
 
 export type NamespaceProof =
-  /** The block contains the namespace. The leaf at `index` is the entry built from the namespace's transaction ids. */
+  /**
+   * The block contains the namespace. `index` and `path` prove that the namespace's leaf is in the block's Merkle tree.
+   * The leaf itself is left out, because the verifier computes it from the transaction IDs.
+   */
   | { readonly type: "present"; readonly index: number; readonly path: readonly Bytes[] }
   /**
    * The block lacks the namespace. `neighbours` holds the two adjacent leaves between which the namespace would be. It

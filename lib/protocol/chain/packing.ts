@@ -1,7 +1,7 @@
 /**
- * The writer and reader from which codec.ts builds its schemas. All parts of a value share one buffer, so no part needs
- * its own copy. The bounds are checked here, so a schema can neither read past the end nor write a number that does not
- * fit.
+ * The low-level byte writer and reader that codec.ts builds on. All fields of a value are written into one shared
+ * buffer, which avoids an allocation for each field. The functions here check the bounds, so a schema can neither read
+ * past the end of its input nor write a number that does not fit.
  */
 import type { Bytes } from "@/lib/base/bytes";
 
@@ -17,8 +17,8 @@ export interface Reader {
 }
 
 /**
- * One part of a schema. Its encoding is canonical: a value always encodes to the same bytes, and no other bytes decode
- * to that value.
+ * The encoder and decoder of one type of value. Parts are composed into schemas (codec.ts). The encoding is canonical:
+ * a value always encodes to the same bytes, and no other bytes decode to that value.
  */
 export interface Part<T> {
   /** @throws RangeError if the value breaks a bound */

@@ -1,6 +1,7 @@
 /**
- * The parameters of a chain (P1). They are part of the genesis, and so of the network ID. The JSON schemas, the trace's
- * shape and the form for a new table are derived from {@link PARAMS}.
+ * The parameters of a chain (P1). They are part of the genesis, so the network ID (the hash of the genesis) covers
+ * them. {@link PARAMS} lists their types and ranges. The JSON schemas, the format of recorded traces and the web form
+ * for a new table are all derived from that list.
  *
  * To add a parameter, add an optional field to {@link Params}. The type checker then asks for its row in `PARAMS`, its
  * encoding in paramsCodec.ts and its text in tableForm.ts. List it in amendment.ts if validators may change it.
@@ -13,7 +14,7 @@ export interface Params {
   readonly roundMs: number;
   /**
    * The length of the clearing phase, a pause at the start of a round that lets late votes arrive. During the pause,
-   * the committer publishes no commitment and the proposer proposes no block.
+   * neither the round's VRF proof (the "commitment") nor its proposal is published.
    */
   readonly clearingMs: number;
   /** If its mempool is empty, a proposer waits this long after entering the round before it proposes an empty block. */
@@ -37,8 +38,9 @@ export interface Params {
    */
   readonly awayMs?: number | undefined;
   /**
-   * A block must not repeat any of this many most recent final transactions (P20). Required in genesis version 3.
-   * Absent in earlier versions, where a block must not repeat any final transaction.
+   * The size of the deduplication window, in transactions: a block must not repeat any of the last `dedupWindow` final
+   * transactions (P20). Required in genesis version 3. Absent in earlier versions, where a block must not repeat any
+   * final transaction.
    */
   readonly dedupWindow?: number | undefined;
   /**
@@ -142,17 +144,21 @@ export const CHANGE_BYTES_MIN = 4_096;
  */
 export const DEDUP_WINDOW = 2 ** 22;
 /**
- * `dedupWindow` of a new table whose validators execute an Ethereum chain and sign its states. It is smaller than the
- * default so that nodes can join quickly. A joining node downloads every transaction ID in the window, and with the
- * default window that would take longer than downloading the Ethereum state. A small window is safe, because nonces
- * already prevent an Ethereum transaction from executing twice.
+ * The `dedupWindow` of a new table whose validators execute an Ethereum chain. It is smaller than the general default,
+ * so that nodes can join quickly: a joining node must download every transaction ID in the window. With the general
+ * default, that download would take longer than the download of the Ethereum state.
+ *
+ * A small window is safe here, because nonces already prevent an Ethereum transaction from executing twice.
  */
 export const EVM_DEDUP_WINDOW = 2 ** 15;
 /** The most keys in `submitters`, and also the most keys in `readers`. */
 export const SUBMITTERS_MAX = 256;
 /** `sealedMax` of a new table whose creator does not choose it. */
 export const SEALED_MAX_DEFAULT = 256;
-/** The fewest seats of a table with sealing. With fewer, f is 0, so a single validator could read every envelope. */
+/**
+ * The fewest seats of a table with sealed (encrypted) transactions. Decryption takes the shares of f + 1 validators,
+ * where f is the number of faults tolerated. With 3 seats or fewer, f is 0, so any single validator could decrypt.
+ */
 export const SEALED_SEATS_MIN = 4;
 /**
  * A new table gets sealed transactions by default only if it has at most this many seats. A larger table gets them only
@@ -175,9 +181,11 @@ export const unboundedParams = ({ submitters, readers, evm, sealedMax, ...params
 });
 
 /**
- * Turns on sealed transactions by default: sets `sealedMax` for a new table of genesis version 3 with 4 to 16 seats. An
- * explicit `sealedMax` is left unchanged, even 0 (off). Call this function before {@link unboundedParams}. That
- * function removes a `sealedMax` of 0, which would then look unset here.
+ * Turns on sealed (encrypted) transactions for a new table of genesis version 3, if the table has 4 to 16 seats and
+ * `sealedMax` is not set. An explicit `sealedMax` is kept, even 0 (off).
+ *
+ * Call this function before {@link unboundedParams}, which removes a `sealedMax` of 0. In the opposite order, this
+ * function would see no `sealedMax`, and turn sealing on against the creator's choice.
  */
 export function withSealing(params: Params, seats: number): Params {
   if (params.sealedMax !== undefined || seats > SEALED_SEATS_DEFAULT_MAX) return params;
@@ -241,12 +249,15 @@ function validateSealing({ sealedMax = 0, maxTxBytes }: Params, seats: number): 
     : undefined;
 }
 
-/** Checks the parameters that are specific to genesis version 3, and that versions 1 and 2 use none of them. */
+/**
+ * For genesis version 3, checks the parameters that are specific to that version. For versions 1 and 2, checks that
+ * those parameters are absent.
+ */
 function validateUnbounded(params: Params): string | undefined {
   const { submitters, readers, maxLogSize, awayMs } = params;
   if (!isGenesisVersion3(params)) {
-    // A genesis of version 1 or 2 encodes only one optional parameter, `awayMs`. Any other optional parameter is
-    // refused, because the founders' signatures would not cover it.
+    // Refuse every optional parameter except `awayMs`. The encoding of genesis versions 1 and 2 has no place for the
+    // others, so the validators' signatures of the genesis would not cover them.
     const unsigned = NAMES.find((name) => "isOptional" in PARAMS[name] && name !== "awayMs" && params[name]);
     return unsigned && `got ${unsigned} without dedupWindow, want genesis version 3`;
   }

@@ -1,7 +1,7 @@
 /**
- * The encoding of a chain's parameters (P1). Genesis version 3 ends with a list of named parameters, so that a new
- * parameter needs no new version. The list is sorted by name and omits every parameter that has its default value, so
- * equal parameters have equal bytes.
+ * The encoding of a chain's parameters (P1). In genesis version 3, the fixed fields are followed by a list of (name,
+ * value) pairs, so a parameter can be added without a new genesis version. The list is sorted by name, and omits every
+ * parameter that has its default value. Equal parameters therefore always encode to equal bytes.
  */
 import { type Bytes, equalBytes } from "@/lib/base/bytes";
 import { bytesUpTo, codec, hexOf, listUpTo, mapped, type Part, refine, struct, textUpTo, u8, u32, u64 } from "./codec";
@@ -50,9 +50,9 @@ export const paramsPart: Part<Params> = struct<Params & { readonly awayMs: numbe
 export const paramsCodec = codec("parameters", paramsPart);
 
 /**
- * The parameters that are encoded as a list of names and values. The other parameters have fixed positions in the
- * encoding. This type is derived from `Params`, so that {@link VALUES} fails to compile until it has an encoding for a
- * new parameter.
+ * The parameters that are encoded as (name, value) pairs; the others have fixed positions in the encoding. A field that
+ * is added to `Params` automatically becomes part of this type. The compiler then demands its encoding in
+ * {@link VALUES}.
  */
 type Named = Omit<Params, keyof typeof boundedFields | "awayMs"> & {
   readonly evmCarriedFrom?: CarriedFrom | undefined;

@@ -1,8 +1,9 @@
 /**
- * P36: a pinned genesis is one that a genesis file fixes in advance. The founders (the validators in that file) may
- * need several attempts to collect all their signatures, and each attempt has a number. A founder must be able to tell
- * a new attempt from the replay of an old one. The network ID cannot show the difference, because it is the same in
- * every attempt. The attempt number therefore encodes the time of the attempt, in seconds after the genesis time.
+ * P36: a pinned genesis is a genesis that is written to a file in advance. Every validator listed in the file must sign
+ * it before the table starts, and collecting the signatures may take several attempts.
+ *
+ * A validator must be able to tell a new attempt from a replayed old one, although the genesis is the same in both.
+ * Each attempt therefore has a number that encodes when the attempt was made, in seconds after the genesis time.
  */
 import type { Genesis } from "./genesis";
 
@@ -13,13 +14,15 @@ export interface PinnedGenesis {
 }
 
 /**
- * The offset that is added to an attempt number if `api` is set (P25). Without the offset, the number is the time of
- * the attempt to sign the genesis, in seconds since the genesis time. That time stays below 2³⁰ for 34 years, so an
- * attempt number of 2³⁰ or more means that `api` is set.
+ * Each attempt to collect the signatures for a pinned genesis has a number (P25), which encodes two things:
+ * - the time of the attempt, in seconds since the genesis time;
+ * - the `api` flag: if the flag is set, this constant is added to the seconds.
+ *
+ * The seconds stay below 2³⁰ for 34 years, so a number of 2³⁰ or more means that `api` is set.
  */
 const ATTEMPTS = 2 ** 30;
 
-/** The lowest attempt number that encodes a time later than `timeMs`. */
+/** Returns the lowest number for an attempt to sign the genesis after `timeMs`. An attempt's number encodes its time. */
 export function attemptAfter({ genesis, api }: PinnedGenesis, timeMs: number): number {
   const seconds = Math.floor((timeMs - genesis.genesisTimeMs) / 1_000) + 1;
   return (api ? ATTEMPTS : 0) + Math.min(Math.max(seconds, 0), ATTEMPTS - 1);

@@ -19,8 +19,8 @@ export interface BlockDetail {
   /** The parent's header. Null at height 1, whose parent is the genesis, and if the parent is pruned. */
   readonly parent: Header | null;
   /**
-   * The roots of the complete Merkle subtrees that cover the log before this block: a compact range (merkle/range.ts).
-   * Together with the block's transaction ids, they give the new log root (P21).
+   * The log's Merkle tree before this block, in compact form: only the roots of its complete subtrees
+   * (merkle/range.ts). A verifier appends the block's transaction IDs to this tree to compute the new log root (P21).
    */
   readonly rangeBefore: readonly Bytes[];
 }
@@ -28,8 +28,9 @@ export interface BlockDetail {
 /** A final block as a validator has stored it. */
 export interface StoredBlock extends Omit<BlockDetail, "parent" | "rangeBefore"> {
   /**
-   * True if this node has verified the block's certificate. If false, the certificate may be invalid, because a syncing
-   * node can store a block without verifying that block's own certificate.
+   * True if this node has verified `certificate`. If false, the block is still final, but `certificate` may be missing
+   * or invalid. A syncing node verifies only the certificate of the last block in a batch, because that certificate
+   * also proves the blocks before it.
    */
   readonly certified: boolean;
 }
@@ -68,23 +69,23 @@ export interface Receipt extends Pick<InclusionBundle, "sealed" | "tx" | "txId" 
   /** The changes that lead from the genesis validator set to the set that signed `certificate`, oldest first. */
   readonly steps: readonly SeatStep[];
   /**
-   * The headers from the certified block down to the transaction's block, newest first. Each header is followed by its
-   * parent.
+   * The chain of headers, newest first, from the block that `certificate` finalizes back to the block that contains the
+   * transaction. Each header is followed by its parent.
    */
   readonly headers: readonly Header[];
   readonly certificate: FinalityCertificate;
 }
 
 /**
- * The first block of a history whose older blocks were pruned or never downloaded, together with the data that a node
- * needs to continue from that block (P22).
+ * The starting point of a node that does not have the whole chain, because it has pruned the older blocks or never
+ * downloaded them (P22). Holds the node's oldest block, and the data needed to continue the chain from there.
  */
 export interface KeptStart {
   readonly block: StoredBlock;
   /**
-   * The tiles (stored chunks of the log's Merkle tree, see merkle/tiles.ts) that were only partly filled before
-   * `block`. The node needs them to append further transactions. They may already contain entries from `block` or later
-   * blocks.
+   * The right edge of the log's Merkle tree just before `block`, which the node needs to append further transactions.
+   * The tree is stored in chunks called tiles (merkle/tiles.ts), and these are the tiles that were not full at that
+   * point. They may also contain entries from `block` or later blocks.
    */
   readonly tiles: readonly { readonly tier: number; readonly column: number; readonly bytes: Bytes }[];
   /** All changes of the validator set at heights below `block`. They have been verified. */

@@ -14,8 +14,10 @@ export const validateSubmission = (tx: Transaction, params: Params): Rejection |
 
 /**
  * True if clients may not submit this transaction, because its namespace is reserved for the validators' decryption
- * shares ("answers"). A genesis may have given that same namespace to its Ethereum chain. Clients must then be able to
- * use it, so only payloads that start with an answer's tag are refused.
+ * shares ("answers").
+ *
+ * There is one special case: a table may use that same namespace for its Ethereum chain. Clients must then be able to
+ * submit to the namespace, so only a payload that starts with the tag of an answer is refused.
  */
 export const isReserved = (params: Params, tx: Transaction): boolean =>
   params.evm?.namespace === ANSWERS_NAMESPACE

@@ -37,8 +37,8 @@ export type SeatChange =
   | (Change & { readonly type: "remove" });
 
 /**
- * P40: a change that amends the parameters. Each validator builds it locally from the operators' requests. Unlike a
- * `SeatChange`, it is therefore never sent in an `ask` message (a request for approvals).
+ * P40: a change of the table's parameters. Unlike a `SeatChange`, it is never sent to peers in a request for approvals
+ * (an `ask` message), because each validator builds the change itself from the operators' requests.
  */
 export interface AmendChange extends Omit<Change, "seat"> {
   readonly type: "amend";
@@ -48,7 +48,7 @@ export interface AmendChange extends Omit<Change, "seat"> {
 export type TableChange = SeatChange | AmendChange;
 
 interface Change {
-  /** The hash of the set that the change applies to, so that an approval for one set is never valid for another. */
+  /** The hash of the validator set before the change. Approvals sign it, so they cannot be replayed against another set. */
   readonly before: SetHash;
   /** The change takes effect only if it is included in a block at or below this height. */
   readonly until: Height;
@@ -124,17 +124,18 @@ export const approvalBytes = (id: ChangeId, { seat, vouched }: Omit<Approval, "s
   concatBytes(ascii("rt/approve/v1"), fromHex(id), Uint8Array.of(seat, vouched ? 1 : 0));
 
 /**
- * P31: which seats an operator allows a newcomer to take, when the operator vouches for that newcomer.
- * - `"handover"`: a seat whose validator hands it over to the newcomer.
- * - `"any"`: such a seat, or the seat of an absent validator.
+ * P31: an operator vouches for a newcomer by declaring that it trusts the newcomer's keys. The scope says for which
+ * seats that declaration holds:
+ * - `"handover"`: any seat that its current validator voluntarily hands over to the newcomer.
+ * - `"any"`: the same, and also the seat of any absent validator.
  * - A number: only that seat.
  */
 export type VouchScope = Seat | "handover" | "any";
 
 /**
  * How many of a change's approvals must have `vouched` set, which means that the approver's operator trusts the
- * newcomer. The result, 2q − n for n validators with quorum q, equals the smallest number of faulty validators that
- * could fork the chain (P2).
+ * newcomer. For n validators with quorum q, the result is 2q − n: 2 at a table of 4. This is the smallest number of
+ * faulty validators that could fork the chain (P2).
  */
 export const vouchersNeeded = ({ n, q }: Pick<ChainConfig, "n" | "q">): number => 2 * q - n;
 
@@ -201,8 +202,8 @@ export const seatMembers = {
 } as const;
 
 /**
- * A change whose signatures are not verified yet. `set` takes effect after the block if all `checks` pass. The checks
- * cover the signatures in the block's first transaction.
+ * A change of the validator set or the parameters, read from a block's first transaction. Its signatures are not
+ * verified yet; `checks` lists them. If they are all valid, `set` takes effect after the block.
  */
 export interface PendingChange {
   readonly set: ValidatorSet;
@@ -264,9 +265,9 @@ export const consentCheck = ({ signingKey }: Validator, id: ChangeId, signature:
 
 /**
  * Builds the transaction that carries an approved change.
- * @param salt gives the transaction a new ID, so that the same change can be submitted again without being refused as a
- * duplicate. That is needed if the change became final without taking effect, for example because it was not its
- * block's first transaction.
+ * @param salt gives the transaction a different ID. A change can become final without taking effect, for example if it
+ * is not the first transaction of its block. It must then be submitted again, and without a new salt it would be
+ * refused as a duplicate.
  */
 export const changeTransaction = (approved: ApprovedChange, salt: Bytes = new Uint8Array(0)): Transaction => ({
   version: TRANSACTION_VERSION,

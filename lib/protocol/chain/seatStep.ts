@@ -1,4 +1,7 @@
-/** P30, P40: a step proves one change of the validator set. This file derives a step's new set, and encodes steps. */
+/**
+ * P30, P40: a step (`SeatStep`) proves one change of the validator set or the parameters. It holds the header and the
+ * certificate of the block that made the change, and the new validators. This file converts and encodes steps.
+ */
 import type { FinalityCertificate } from "./certificate";
 import { certificateParts } from "./certificate";
 import { listUpTo, type Part, struct } from "./codec";
@@ -26,14 +29,18 @@ export const stepOf = (
   ...(params && { params }),
 });
 
-/** Whether the header of a block that changes the validator set commits to the seats and parameters of `set`. */
+/**
+ * Whether `header` commits to `set` as the next validator set, both to its validators and to its parameters. The header
+ * must be that of a block that changes the set.
+ */
 export const namesSet = (networkId: NetworkId, header: Header, set: ValidatorSet): boolean =>
   header.seatsAfter === setHashOf(networkId, set) && provesParams(header.seedAfter, set.params);
 
 /**
- * The encoding of a step (the proof of one validator set change). If the header's seed contains a hash of the table's
- * parameters (stamp.ts), the encoding ends with those parameters. No seed contains such a hash before the table's first
- * amendment.
+ * The encoding of a step, the proof of one validator set change: header, certificate, seats and, optionally, the
+ * table's parameters. No flag byte says whether the parameters follow; the header does. They follow exactly if the
+ * header's `seedAfter` embeds a hash of them (stamp.ts), which is the case once the table's parameters have been
+ * amended.
  */
 export function seatStepPart(certificate: Part<FinalityCertificate>): Part<SeatStep> {
   const plain = struct<Omit<SeatStep, "params">>({

@@ -1,8 +1,11 @@
 /**
- * P3: the randomness beacon. Each block updates the seed with the VRF output of its round's committer. Nothing else
- * (such as transactions, timestamps or block ids) affects the seed, so no validator can bias it by grinding. A
- * committer's only choice is to publish its VRF output or to withhold it, which makes the round fail. That gives the
- * committer at most one bit of influence.
+ * P3: the random seed for leader election. In each round, one validator (the committer) publishes a VRF output, and
+ * each block hashes that output into the seed. A proposer cannot bias the seed by trying out different blocks
+ * (grinding), because transactions, timestamps and block IDs are not inputs of that hash. The committer can only
+ * publish its output, or withhold it and let the round fail. That choice gives it at most one bit of influence.
+ *
+ * There is one exception: once the parameters have been amended, a block that changes the validator set or the
+ * parameters overwrites part of the seed with a hash of the parameters (stamp.ts).
  */
 
 import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";

@@ -1,10 +1,10 @@
 /**
- * Lets validators that run in the same thread share the results of identical checks. A devnet's validators all receive
- * the same certificates, commitments and envelopes. Without sharing, the thread would spend a quarter of its time on
- * repeated checks.
+ * A cache of signature and VRF checks, shared by validators that run in the same thread, as in a devnet. Those
+ * validators all receive and verify the same messages. Without the cache, the thread would spend a quarter of its time
+ * on repeated checks.
  *
- * Only successes are cached. A failed check does not prove that a signature is invalid, because libsodium rejects some
- * signatures that the protocol's rules (ZIP-215) accept.
+ * Only successes are cached, because a failure is not conclusive: the check may use libsodium, which rejects some
+ * signatures that are valid under the protocol's rules (ZIP-215).
  */
 import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
@@ -12,7 +12,7 @@ import { sha256 } from "@/lib/protocol/crypto/hash";
 import type { VrfCheck } from "./checks";
 import type { SignatureCheck } from "./votes";
 
-/** Each function calls `verify`, unless a call with the same bytes has succeeded recently. */
+/** Each function returns the cached result if the same check has succeeded recently, and otherwise calls `verify`. */
 export interface SharedChecks {
   signatures(checks: readonly SignatureCheck[], verify: () => boolean): boolean;
   /** Returns the VRF output β, or null if the proof does not verify. */

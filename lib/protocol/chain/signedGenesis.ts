@@ -17,7 +17,8 @@ export interface SignedGenesis {
   readonly genesis: Genesis;
   readonly attempt: number;
   /**
-   * Each validator's signature over (networkId, attempt), in seat order. `attempt` numbers the tries to collect them.
+   * Each validator's signature of the network ID and `attempt`, in seat order. Collecting all signatures may take
+   * several attempts, and `attempt` is the number of the attempt that succeeded.
    */
   readonly acknowledgements: readonly Bytes[];
 }
