@@ -42,8 +42,9 @@ export const RECEIPT_BYTES_MAX = 1024 * 1024;
 const HEADERS_MAX = 16;
 
 /**
- * A signed genesis that `openRecord` has accepted. Every receipt of a table repeats the genesis. If a receipt's genesis
- * has exactly these bytes, the functions that take a `KnownGenesis` do not decode, encode or verify it again.
+ * A table's signed genesis that is already verified (by `openRecord`). It saves work, because every receipt of a table
+ * contains the same genesis. If a receipt's genesis matches the known genesis, the functions of this file skip
+ * decoding, encoding and verifying it.
  */
 export interface KnownGenesis {
   readonly sealed: SignedGenesis;
@@ -136,8 +137,9 @@ function checkPlace({ height, index, position }: Receipt, own: Header): Finding 
 }
 
 /**
- * The JSON of a receipt's validator set changes. The changes omit the table's parameters, with one exception: if a
- * change's parameters are needed to tell whether the transaction is sealed, that change keeps them.
+ * Converts a receipt's validator set changes to JSON, and leaves out the table parameters (`params`) that the changes
+ * carry. At most one change keeps its parameters: a verifier may need them to tell whether the transaction is sealed
+ * (encrypted).
  */
 export function receiptStepsJson(receipt: Placed) {
   const needed = sealingStep(receipt);
@@ -165,8 +167,8 @@ export const receiptToText = (receipt: Receipt, known?: KnownGenesis): string =>
 };
 
 /**
- * The JSON of validator set changes. The set and the parameters are in their canonical encodings, because headers
- * commit to those encodings.
+ * Converts validator set changes to JSON. Each set and its parameters are written as the hex of their binary encoding,
+ * because the hashes in a header are computed from that encoding.
  */
 export const stepsJson = (steps: readonly SeatStep[]) =>
   steps.map(({ header, certificate, seats, params }) => ({

@@ -37,7 +37,7 @@ const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\]:]/g;
 
 /** The name of a field that occurs twice in one object, or null. `json` must be valid JSON. */
 function repeatedName(json: string): string | null {
-  /** For each object or array that is still open, the field names seen so far; innermost last. An array has none. */
+  /** A stack with one entry per enclosing object or array, innermost last: the field names seen in it so far. */
   const open: Set<string>[] = [];
   let last = "";
   for (const [token] of json.matchAll(TOKENS)) {

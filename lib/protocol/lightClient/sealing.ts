@@ -1,6 +1,6 @@
 /**
- * P40: decides from a receipt whether sealing was enabled at the transaction's block. The genesis alone cannot always
- * tell, because an amendment may have enabled sealing later.
+ * P40: tells from a receipt whether the table allowed sealed (encrypted) transactions at the transaction's block. The
+ * genesis is not always enough, because an amendment (a change of the table's parameters) may have allowed them later.
  */
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { Params } from "@/lib/protocol/chain/params";
@@ -10,21 +10,21 @@ import { isStamped } from "@/lib/protocol/chain/stamp";
 export type Placed = Pick<Receipt, "sealed" | "steps" | "height" | "tx">;
 
 /**
- * Returns the parameters to pass to `isEnvelope`, to tell whether the receipt's transaction is sealed. Use these
- * parameters for nothing else: their `sealedMax` may differ from the value that applied at the transaction's block,
- * although never in a way that changes the result of `isEnvelope`.
+ * Returns the parameters with which `isEnvelope` can tell whether the receipt's transaction is sealed (encrypted). Use
+ * the result for nothing else. Its `sealedMax` shows whether sealing was enabled, but may not be the limit that applied
+ * at the transaction's block.
  */
 export const sealingOf = (receipt: Placed): Pick<Params, "sealedMax"> =>
   sealingStep(receipt)?.params ?? receipt.sealed.genesis.params;
 
 /**
- * Returns the receipt's last step (a change of the validator set or an amendment) before the transaction's block. That
- * step's parameters tell whether sealing was enabled at the block. Returns undefined if the genesis parameters are
- * enough to tell, for example because the table had not been amended before the block.
+ * Finds the step whose parameters tell whether sealed (encrypted) transactions were allowed in the transaction's block.
+ * A step is a change of the validator set or of the table's parameters, and the last step before that block decides.
+ * Returns undefined if the genesis is enough to tell, for example because the parameters had never changed.
  */
 export function sealingStep({ sealed: { genesis }, steps, height, tx }: Placed): SeatStep | undefined {
-  // The genesis parameters suffice if they already enable sealing, because no amendment can turn sealing off. They also
-  // suffice if the transaction would not be an envelope even with sealing enabled.
+  // No step is needed in two cases. Either the genesis already enables sealing, which can never be turned off again. Or
+  // the transaction does not look like a sealed transaction (an envelope), so the parameters make no difference.
   if (genesis.params.sealedMax || !isEnvelope({ sealedMax: 1 }, tx)) return undefined;
   const step = steps.findLast(({ header }) => header.height < height);
   return step && isStamped(step.header.seedAfter) ? step : undefined;

@@ -1,7 +1,7 @@
 /**
  * Verifies a chain's validator set changes (P30). Each set takes effect at a height (`from`), and may certify only
- * blocks at or above that height. In each block that a set certifies, the header's `seatsAfter` must be the hash of
- * that same set or of the set that replaces it.
+ * blocks at or above that height. Each header names the set for the next height by its hash (`seatsAfter`). A change is
+ * therefore proven by a header that names the new set, and a certificate of the old set for that header.
  */
 import { err, ok, type Result } from "@/lib/base/result";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
@@ -14,9 +14,10 @@ import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { checkForm, checkSignatures } from "./certificate";
 
 /**
- * P40: whether each step (validator set change) of an amended table must include the table's parameters as they are
- * after that step. Receipts usually omit the parameters, so they are verified with "optional". If a step omits them,
- * the resulting configuration has the correct validators, but its `params` may be wrong.
+ * P40: whether a validator set change (a step) must come with the table's parameters. This matters only if the
+ * parameters have changed since the genesis. Receipts usually omit the parameters, so they are verified with
+ * "optional". After a step without parameters, the configuration has the correct validators, but its `params` may be
+ * wrong.
  */
 export type StepParams = "required" | "optional";
 

@@ -34,8 +34,9 @@ export const setAt = ({ tables }: KnownSets, height: Height): ChainConfig =>
   tables.findLast(({ from }) => from <= height) ?? tables[0];
 
 /**
- * The height since which the given configuration's validators have been unchanged. It can be lower than the
- * configuration's `from`, because an amendment starts a new configuration with the same validators (P40).
+ * Returns the height at which the validators of the given configuration took their current seats. That height can be
+ * lower than the configuration's `from`, because a change of parameters starts a new configuration but keeps the
+ * validators (P40).
  */
 export function seatedFrom({ tables }: KnownSets, { from, validators }: ChainConfig): Height {
   const keysOf = (seats: ChainConfig["validators"]): string => seats.map(({ signingKey }) => signingKey).join();
@@ -70,13 +71,13 @@ export function decidingSet({ tables, changedBy }: KnownSets, header: Header): C
 }
 
 /**
- * Checks that the headers, newest first, are linked by their parent IDs. Two more rules apply to each ancestor, which
- * is every header after the first:
- * - If a known validator set change happened at the ancestor's height, the ancestor must be the block that made that
- *   change. Otherwise the new set could forge earlier blocks, by certifying a block that descends from the forgeries.
- * - The ancestor's `seatsAfter` must be a known set. Otherwise a proof could omit a change, and so hide the parameters
- *   that applied until the next change (P40). The signatures alone do not reveal such an omission: if the same
- *   validators have signed both changes, the second change verifies without the first.
+ * Checks that the headers form a chain: they are ordered newest first, and each is the parent of the header before it.
+ * Every header but the first must also agree with the known validator set changes:
+ * - If the set changed at the header's height, the header must be the block that made the change. Without this rule,
+ *   the new set could forge blocks from before its time, by certifying a block that descends from the forgeries.
+ * - The header's `seatsAfter` (the hash of the next set) must name a known set. Without this rule, a proof could leave
+ *   out a change of the table's parameters (P40). The signature checks would not notice, because such a change keeps
+ *   the same validators, so later certificates still verify.
  */
 export function checkDescent(headers: readonly Header[], known: KnownSets): Finding {
   for (const [i, header] of headers.entries()) {

@@ -1,14 +1,14 @@
 /**
  * P19: buffers the transactions that cannot enter the mempool yet. The mempool has one queue, called a lane, for each
- * sender. A sender can name a predecessor for each transaction, which is the transaction that must come before it. A
- * transaction enters the lane once the same link has delivered its predecessor to that lane. A transaction that arrives
- * before its predecessor, or at a full lane, is held here.
+ * peer. With each transaction, the peer can name a predecessor: the transaction that must come before it. A transaction
+ * is buffered here until the same peer has delivered its predecessor, and until the peer's lane has room.
  *
  * No signature covers the predecessor, so a peer can name a false one. Each peer therefore has its own buffer, and a
  * false predecessor delays only that peer's copy. The buffers are plain data that only these functions change.
  *
- * A predecessor that another link has delivered does not count (S16). For example, node X accepts A, B and C in that
- * order, and B is also submitted to node Y. If B arrives from Y, C must still wait, because A may not have arrived.
+ * It is not enough that another peer has delivered the predecessor (S16). For example, peer X accepts A, B and C in
+ * that order, and B is also submitted to peer Y. If B arrives from Y, C must still wait, because A may not have
+ * arrived.
  */
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
@@ -21,23 +21,20 @@ export type Early = Map<PeerId, Held>;
 
 interface Held {
   readonly arrivals: Map<TxId, Arrival>;
-  /** The transactions in this buffer that wait for a predecessor (an earlier transaction), by that predecessor's ID. */
+  /** Maps the ID of each awaited transaction to the buffered transactions that must enter the mempool after it. */
   readonly successors: Map<TxId, Set<TxId>>;
-  /**
-   * The transactions in this buffer that wait for no earlier transaction, only for room in the peer's mempool queue.
-   */
+  /** The buffered transactions that can enter the mempool as soon as the peer's queue there has room. */
   readonly ready: Set<TxId>;
   /**
-   * The transactions in this buffer whose predecessor (the transaction that must come first) has become final. They
-   * cannot simply enter the mempool, because an even earlier transaction may still be pending and must also come first.
-   * The node therefore requests them from the peer again: the response names their current predecessors.
+   * The buffered transactions that wait for a transaction that is already final. For example, the peer's order is A, B,
+   * C, and C waits for B. If B becomes final, C cannot simply enter the mempool, because A may still be pending. The
+   * node therefore requests C again, and the peer's response names the transaction that C must now follow.
    */
   readonly orphans: Set<TxId>;
   /**
-   * The IDs that this node must request from this peer, although the mempool already has them from another peer. Each
-   * is called a gap, and is the predecessor of a buffered transaction. The buffered transaction waits until this same
-   * peer has delivered the gap. Gaps are tracked here, because the fetcher does not request transactions that the
-   * mempool already has.
+   * The transactions to request from this peer, although the mempool already has them from another peer. For example,
+   * the buffered transaction C must follow B, and only another peer has delivered B. C waits until this peer delivers B
+   * too, so B is a gap. Gaps need their own list, because ordinary fetching skips every transaction in the mempool.
    */
   readonly gaps: Set<TxId>;
   bytes: number;
@@ -54,14 +51,14 @@ export interface Arrival {
 }
 
 /**
- * P23: the capacity of one peer's buffer. It equals the capacity of that peer's lane (its queue in the mempool). A
- * peer's own clients can have twice that much pending (`LANE_LIMITS.own`), so buffer and lane together have room for
- * all of it. If a transaction does not fit, this node drops it, and the peer announces it again later.
+ * P23: the capacity of one peer's buffer, which equals the capacity of the peer's queue in the mempool. A peer accepts
+ * twice this amount from its own clients (`LANE_LIMITS.own`), so the buffer and the queue together can hold everything
+ * that those clients have submitted. A transaction that does not fit is dropped, and the peer announces it again later.
  */
 const HELD_LIMITS = LANE_LIMITS.other;
 /**
- * The size limits of one request for gaps. A gap is a transaction that this node already has from another peer, but
- * requests from this peer too, because one of this peer's later transactions waits for it (see `Held.gaps`).
+ * The size limits of one request for gaps (`Held.gaps`). For example, peer X says that C must follow B, but the mempool
+ * has B only from peer Y. B is then a gap: the node requests B from X too, and C waits until B arrives.
  */
 const GAP_LIMITS = { txs: 1_024, bytes: 256 * 1024 } as const;
 
@@ -99,9 +96,9 @@ export function mayFollow({ lanes }: Pool, from: PeerId, laneId: LaneId, { after
 }
 
 /**
- * Records a transaction that is already final when a peer delivers it, so that the peer's later transactions stop
- * waiting for it. The transaction itself does not enter the mempool. If it names a predecessor (a transaction that must
- * come first) that this peer has not delivered, nothing is recorded, and the later transactions keep waiting.
+ * Handles a transaction that is already final when a peer delivers it. The transaction does not enter the mempool, but
+ * the delivery is recorded, so that the peer's later transactions stop waiting for it. Does nothing if the peer has yet
+ * to deliver the transaction that must come before this one (`arrival.after`).
  */
 export function offerFinal(pool: Pool, early: Early, from: PeerId, lane: LaneId, arrival: Arrival): void {
   if (!mayFollow(pool, from, lane, arrival)) return;
@@ -124,8 +121,8 @@ function sourceOf({ lanes }: Pool, from: PeerId, laneId: LaneId, { id, after }: 
 }
 
 /**
- * Marks the transactions that waited for `id` in the peer's buffer as ready to enter the mempool. Call it when the peer
- * has delivered `id`, and `id` itself waits for no earlier transaction.
+ * Marks the buffered transactions that waited for `id` as ready to enter the mempool. Call this function once the peer
+ * has delivered both `id` and the transactions that must come before `id`.
  */
 function wake(early: Early, from: PeerId, id: TxId): void {
   const held = early.get(from);
@@ -138,9 +135,9 @@ function wake(early: Early, from: PeerId, id: TxId): void {
 }
 
 /**
- * Records `id` as a gap: a transaction that the node must request from the peer `from`, although the mempool has it.
- * `id` is a gap if a transaction in that peer's buffer waits for `id`, and only other peers have delivered `id`. The
- * waiting transaction can enter the mempool only once `from` has delivered `id` too. See {@link takeGaps}.
+ * Notes that the node must request transaction `id` from the peer `from`, if `id` is a gap. It is a gap if a
+ * transaction in that peer's buffer waits for `id`, and the mempool has `id` only from other peers. Their deliveries do
+ * not end the wait: `from` itself must deliver `id`. See {@link takeGaps}.
  */
 export function noteGap(pool: Pool, early: Early, from: PeerId, id: TxId): void {
   const held = early.get(from);
@@ -148,9 +145,11 @@ export function noteGap(pool: Pool, early: Early, from: PeerId, id: TxId): void 
 }
 
 /**
- * Removes and returns the gaps to request from a peer: transactions that the mempool has only from other peers, and
- * that this peer's buffered transactions wait for. When the peer delivers a gap, the transaction before it often turns
- * out to be a gap too. To save round trips, the result also includes the transactions before each gap in the mempool.
+ * Removes and returns the gaps, which are the transactions to request from this peer although the mempool has them from
+ * other peers. The peer's buffered transactions wait until the peer itself has delivered the gaps.
+ *
+ * The result also includes the transactions that precede each gap in the mempool. They often turn out to be gaps too,
+ * and requesting them now saves round trips.
  */
 export function takeGaps(pool: Pool, early: Early, from: PeerId, lane: LaneId): TxId[] {
   const gaps = early.get(from)?.gaps ?? new Set();
@@ -196,9 +195,9 @@ const createHeld = (): Held => ({
 });
 
 /**
- * Drops a peer's buffer, and forgets which transactions the peer has delivered. Call it when the peer has lost its
- * mempool. The peer may then accept the same transactions again in a different order, so its earlier deliveries no
- * longer show which transaction must come first.
+ * Drops a peer's buffer, and forgets which transactions the peer has delivered. Call this function when the peer has
+ * lost its mempool. Clients may then resubmit the same transactions to the peer in a different order, so the order of
+ * the peer's earlier deliveries no longer holds.
  */
 export function forgetOrder(pool: Pool, early: Early, from: PeerId, lane: LaneId): void {
   early.delete(from);
@@ -222,9 +221,9 @@ export function resolve(early: Early, id: TxId): void {
 }
 
 /**
- * Returns the orphans by peer: the buffered transactions that wait for a transaction that is already final. The caller
- * requests each orphan again, although this node has it, because the response names the pending transaction (if any)
- * that the orphan must now follow. An orphan is returned only once, unless it arrives again.
+ * Returns the orphans of each peer. An orphan is a buffered transaction that waits for a transaction that is already
+ * final. The caller requests each orphan from the peer again, to learn which pending transaction (if any) the orphan
+ * must now follow. Each orphan is returned only once, unless it arrives again.
  */
 export function takeOrphans(early: Early): Map<PeerId, TxId[]> {
   const orphans = new Map<PeerId, TxId[]>();
@@ -263,8 +262,9 @@ export function release(pool: Pool, early: Early, laneOf: (peer: PeerId) => Lane
     for (const id of held.ready) {
       const arrival = present(held.arrivals.get(id), "a transaction that is ready");
       const { after } = arrival;
-      // If the peer has gained or lost a seat since it sent this transaction, the peer now has a different lane. That
-      // lane may lack `after`, the transaction that must come first. This transaction must then wait for `after` again.
+      // Check again that `after`, the transaction that must come first, is in the peer's mempool queue (lane). A peer
+      // gets a different lane when it joins or leaves the validator set. If the new lane lacks `after`, `offer` puts
+      // this transaction back to wait.
       if (after !== null && pool.laneOf.has(after) && !mayFollow(pool, peer, laneOf(peer), arrival)) {
         offer(pool, early, peer, laneOf(peer), arrival);
         continue;

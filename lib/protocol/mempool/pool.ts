@@ -16,7 +16,11 @@ import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 
-/** A validator's lane is named by its signing key, so that the next holder of the seat does not inherit the lane. */
+/**
+ * Identifies a lane, which is one queue of the mempool. `own` holds local submissions, and a guest is an observer. A
+ * validator's lanes are named by its signing key and not by its seat number, so that the seat's next holder does not
+ * inherit them.
+ */
 export type LaneId = "own" | GuestLane | AnswerLane | `seat ${string}`;
 export type AnswerLane = `answers ${PublicKey}`;
 export type GuestLane = `guest ${number}`;
@@ -31,7 +35,7 @@ const GUEST_LANES = 24;
 interface Bringer {
   readonly seat: Seat | null;
   readonly key: PublicKey | null;
-  /** The peer's lane while the peer has no seat. */
+  /** The lane (mempool queue) for the peer's transactions while the peer is an observer. */
   readonly guestLane: GuestLane;
 }
 
@@ -58,15 +62,15 @@ export const isOfAnswers = (lane: LaneId): lane is AnswerLane => lane.startsWith
 /** Which peer delivered a transaction to a lane, and which earlier transactions it must follow. */
 export interface Source {
   /**
-   * The peer that delivered the transaction. A later transaction may name this one as its predecessor (the transaction
-   * that must come first). The later transaction can then enter the lane only if the same peer delivered both. Null if
-   * no peer's delivery counts: for example, for a local submission, or after the peer has lost its mempool.
+   * The peer that delivered the transaction. If a peer says that B must follow A, B can enter the lane only if A's
+   * `from` is that same peer. Null if no peer's delivery counts: for example, for a local submission, or after the peer
+   * has lost its mempool.
    */
   from: PeerId | null;
   /**
-   * The ID of the first transaction in the ordered sequence to which this transaction belongs. For example, if the
-   * sender says that C must follow B, that B must follow A, and that A follows nothing, the value is A for all three.
-   * If the sequence is unknown, the value is null, and a proposer keeps this transaction behind all earlier ones of the
+   * Identifies the ordered sequence to which this transaction belongs, by the ID of the sequence's first transaction.
+   * For example, if a peer says that A, B and C must stay in that order, the value is A for all three. Null if the
+   * sequence is unknown. A proposer then assumes that this transaction must follow every earlier transaction in the
    * lane.
    */
   chain: TxId | null;
@@ -79,23 +83,23 @@ export interface Pooled extends Source {
   readonly tx: Transaction;
   readonly bytes: number;
   /**
-   * The previous and the next ordered transaction in the lane. Both are null if this transaction is exempt from the
-   * lane's order (see `isOrdered`).
+   * This transaction's neighbours in the lane, as a doubly linked list. The list leaves out decryption shares and
+   * validator set changes, which need not keep their order (`isOrdered`). For those, both fields are null.
    */
   previous: TxId | null;
   next: TxId | null;
   /** The number of transactions that entered the lane before this one. */
   readonly position: number;
   /**
-   * True once this node has told a peer where the transaction stands in this lane's order: it has sent the transaction,
-   * or has named it as another transaction's predecessor. See {@link sendingLane}.
+   * True once this node has sent the transaction to a peer in this lane's order, or has told a peer that another
+   * transaction must follow it. {@link sendingLane} uses the flag to keep telling peers the same order.
    */
   isSent: boolean;
   /** When this node first tried to forward the transaction to its peers, on the monotonic clock. */
   forwardedAtMs?: number | undefined;
   /**
-   * True if another lane already had the transaction. Such a copy does not count towards this lane's byte limit. Its
-   * bytes count only in that other lane, until the transaction leaves the pool.
+   * True if the transaction was already in another lane when it entered this lane. Its size counts only towards the
+   * other lane's byte limit.
    */
   readonly isCopy: boolean;
 }
@@ -127,29 +131,30 @@ interface Lane {
    */
   copies: number;
   /**
-   * The oldest and the newest transaction in the queue, ignoring those that are exempt from its order (`isOrdered`).
+   * The oldest and the newest transaction in the queue. Decryption shares and validator set changes are left out,
+   * because they need not keep their order (`isOrdered`).
    */
   first: TxId | null;
   last: TxId | null;
   entered: number;
   /**
-   * A cache for {@link isCovered}, which compares this lane with another lane from the front. For each other lane, it
-   * holds the last transaction that matched, and that transaction's position in this lane (`here`) and in the other
-   * lane (`there`). The next comparison continues from that transaction.
+   * For each other lane, how far {@link isCovered} has compared that lane's order with this lane's order, so that the
+   * next comparison can resume there. `id` is the last transaction that matched. `here` is its position in this lane,
+   * and `there` is the position reached in the other lane.
    */
   readonly matches: Map<LaneId, { id: TxId; here: number; there: number }>;
   /**
-   * The transactions that have most recently left this lane as final, each with the peer that delivered it. A peer that
-   * has not seen the block yet still names such a transaction as a predecessor, so the lane must still recognize it.
+   * This lane's most recently finalized transactions, each with the peer that delivered it. A peer that is slightly
+   * behind may still say that a new transaction must follow one of them. This record lets the new transaction enter the
+   * lane without waiting.
    */
   readonly passed: Map<TxId, Source>;
 }
 
 /**
- * The number of recently finalized transactions that a lane remembers (`passed`). A peer that has not seen the block
- * yet may name such a transaction as the predecessor of a new one. If the lane has forgotten that predecessor, the new
- * transaction cannot enter the lane. This node then requests the new transaction again, because the peer's response
- * names an up-to-date predecessor.
+ * The number of recently finalized transactions that each mempool queue (lane) remembers in `passed`. A peer that is
+ * behind may say that B must follow A, although A is already final. If the lane remembers A, B enters at once. If not,
+ * this node must request B again, to learn which pending transaction B now follows.
  */
 const PASSED_MAX = 128;
 
@@ -292,8 +297,8 @@ export function emptyPool(pool: Pool): void {
 }
 
 /**
- * Remembers a transaction that was already final when a peer delivered it. If the peer's next transaction names this
- * final transaction as its predecessor, the next transaction can then enter the lane without waiting.
+ * Remembers that a peer has delivered a transaction that was already final. If the peer then says that its next
+ * transaction must follow this one, the next transaction can enter the peer's lane without waiting.
  */
 export function pass(pool: Pool, lane: LaneId, id: TxId, source: Source): void {
   remember(laneIn(pool, lane).passed, id, source, PASSED_MAX);
@@ -310,13 +315,13 @@ export function entryOf(pool: Pool, id: TxId): Pooled | undefined {
 }
 
 /**
- * Returns the predecessor (the transaction that must come first) to name when this node sends `id`. A receiver follows
- * predecessors backwards from `id`, and must thereby reach every earlier transaction of the same lane. Returns null if
- * no earlier transaction is pending.
+ * Chooses the predecessor to send with transaction `id`. The predecessor tells the receiver which transaction must come
+ * before `id`. Predecessors form a chain, and the chain from `id` must include every earlier transaction in `id`'s lane
+ * (mempool queue). Returns null if no earlier transaction is pending.
  *
- * Returns undefined if `id` is not in the pool, or if no predecessor currently leads to all the earlier transactions.
- * For example, lane 1 holds A, B, C, and lane 2 holds only B. If this node sends B in the order of lane 2, B names no
- * predecessor. C then cannot name B, because a receiver that followed C back to B would miss A.
+ * Returns undefined if `id` is not in the pool, or if no choice gives a complete chain at present. For example, lane 1
+ * holds A, B, C, and lane 2 holds only B. If this node sends B as part of lane 2, B has no predecessor. C then cannot
+ * name B, because the chain from C would end at B and miss A.
  */
 export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined {
   if (!pool.laneOf.has(id)) return undefined;
@@ -330,15 +335,14 @@ export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined
 }
 
 /**
- * True if this node may name `end` as the predecessor of the next transaction in lane `laneId`. A receiver that follows
- * predecessors backwards from `end` must reach every earlier transaction that this node relays from that lane.
+ * True if this node may tell peers that `end` is the predecessor of the next transaction in lane `laneId`. For example,
+ * the lane holds A, B, C, and `end` is B. C may name B only if B's chain of predecessors includes A.
  *
- * That can fail only if `end` is also in another lane, and takes its own predecessor from there (see `sendingLane`).
- * The other lane must then contain the relayed transactions of `laneId` up to `end`, in the same order.
+ * The chain can miss A only if B is in a second lane too, and this node sends B in that lane's order (`sendingLane`).
+ * So this function checks that the second lane also has A and B, in the same order. Local submissions are ignored.
  *
- * The comparison covers the two lanes from the front, and not just the last few transactions before `end`. One of those
- * few may become final early. The chain of predecessors then breaks at that transaction, and no longer reaches the
- * transactions before it.
+ * The check starts at the front of the lane, and not just a few transactions before `end`. Any transaction in between
+ * may become final first, and the chain must still reach the older transactions afterwards.
  */
 function isCovered(pool: Pool, laneId: LaneId, end: TxId): boolean {
   const otherId = sendingLane(pool, end);
@@ -358,12 +362,12 @@ function isCovered(pool: Pool, laneId: LaneId, end: TxId): boolean {
 }
 
 /**
- * Chooses another predecessor for the transaction after `end`, when `isCovered` has rejected `end` itself. The
- * candidates are the transactions of `lane` up to `end`. If they all have the same `sendingLane`, returns the candidate
- * that comes last in that sending lane. Otherwise returns undefined.
+ * Finds a substitute when `end` cannot be named as the predecessor of the next transaction in `lane` (`isCovered`). For
+ * example, `lane` holds A, B, C, and `end` is B. This node sends A and B in the order of another lane, which holds B,
+ * A. If C named B, a receiver would not wait for A. So C names A, which in turn names B.
  *
- * For example, `lane` holds A, B, C, but this node sends A and B in the order of another lane, which holds B, A. C must
- * then name A as its predecessor: A names B, so a receiver that follows predecessors from C reaches both.
+ * In general, this node must send all of `lane`'s transactions up to `end` in the order of one other lane. The result
+ * is whichever of them comes last in that lane. Returns undefined if they are sent in the orders of several lanes.
  */
 function lastCopy(pool: Pool, lane: LaneId, end: TxId): TxId | undefined {
   const other = sendingLane(pool, end);
@@ -377,10 +381,12 @@ function lastCopy(pool: Pool, lane: LaneId, end: TxId): TxId | undefined {
 }
 
 /**
- * Returns the lane whose order determines a transaction's predecessor when this node sends the transaction. That is
- * normally the primary lane (`pool.laneOf`). The exception is a transaction that a peer delivered first, and that a
- * local client then submitted too. The peer's lane still decides if this node has already told a peer that order
- * (`isSent`), or is still storing the submission.
+ * A transaction can be in several lanes (mempool queues). This function returns the lane whose order this node reports
+ * to peers when it sends the transaction. That is normally the primary lane (`pool.laneOf`).
+ *
+ * If a peer delivers a transaction and a local client then submits it too, the primary lane changes to `own`. The
+ * result is still the peer's lane in two cases: this node has already reported that lane's order (`isSent`), or it is
+ * still storing the submission.
  */
 function sendingLane(pool: Pool, id: TxId): LaneId {
   const lane = present(pool.laneOf.get(id), "a pending transaction");

@@ -14,20 +14,20 @@ interface Limits {
 }
 
 /**
- * Answers (validators' decryption shares) normally go first in a block, and could leave no room for other transactions.
- * As a safeguard, once in this many blocks the proposer checks whether answers alone would fill the block. If so, the
- * other transactions go first.
+ * How often, in blocks, the proposer guards against a block that holds only answers. An answer is a transaction with a
+ * validator's decryption shares, and answers normally go first. Once in this many blocks, if answers would fill the
+ * whole block, the other transactions go first instead.
  */
 const ANSWERS_LAST_EVERY = 4;
 
 /**
- * Selects the transactions of a new block, until a limit is reached. The lanes take turns (round-robin), and each lane
- * gives its oldest transaction first. The transactions stay in the pool, because the round may fail. If a transaction
- * does not fit, the block takes nothing more from its lane, which preserves the lane's order. Transactions that the
- * block already has from other lanes are skipped.
+ * Selects the transactions of a new block, until a limit is reached. The mempool's lanes (one queue per sender) take
+ * turns, and each lane gives its oldest transaction first. If a transaction does not fit, the block takes nothing more
+ * from that lane, which preserves the lane's order. A transaction that is in several lanes is taken only once. The
+ * selected transactions stay in the pool, because the round may fail.
  *
- * The lanes of answers (validators' decryption shares) normally have the first turns. Like any lane, each gets only one
- * turn per cycle, so a faulty validator's answers cannot crowd out other lanes.
+ * Each validator's decryption shares (its answers) have a separate lane, and these lanes normally go first. They too
+ * give only one transaction per turn, so a faulty validator cannot fill the block with its answers.
  * @param rotation selects the lane that goes first. For fairness, it should change from block to block.
  */
 export function takeFromPool(pool: Pool, limits: Limits, rotation: number): Pooled[] {
@@ -64,9 +64,9 @@ function takeInTurns(pool: Pool, limits: Limits, turns: Turn[]): Pooled[] {
 }
 
 /**
- * One turn in the round-robin with which a proposer fills a block: the list of the lanes that share the turn. That is
- * either a single lane, or the lanes of all observers. In each cycle, the first lane in the list supplies one
- * transaction, and then moves to the end of the list.
+ * The mempool queues (lanes) that share one turn in the round-robin that fills a block. Most turns have a single lane,
+ * but all observers' lanes share one turn. When the turn comes up, the first lane in the list supplies one transaction,
+ * and then moves to the end of the list.
  */
 type Turn = Iterator<Pooled, undefined>[];
 
@@ -88,9 +88,9 @@ function turnsOf(pool: Pool, rotation: number): Turn[] {
 }
 
 /**
- * Iterates over a validator's lane, and skips the transactions that are also in an observer's lane. The validator has
- * only forwarded those transactions, so they should not delay the transactions of the validator's own clients. If a
- * later transaction must follow a skipped transaction, this function yields the skipped transaction first.
+ * Iterates over a validator's mempool queue (lane), and skips the transactions that the validator has only forwarded
+ * for an observer. They are in the observer's lane too, and should not delay the validator's own clients. Order is
+ * still preserved: if B must follow a skipped transaction A, this function yields A before B.
  */
 function* withoutForwarded(pool: Pool, entries: Iterable<Pooled>): Generator<Pooled, undefined> {
   const omitted = new Map<TxId, Pooled[]>();

@@ -10,9 +10,9 @@ import { error, LOG_SIZE_MAX, type MerkleError, outOfRange } from "./bounds";
 import { coverage, foldRight, type NodeId } from "./range";
 
 /**
- * Says which tree nodes a proof is built from. For each hash of the proof, in order, it lists the stored nodes that
- * combine into that hash, left to right. Usually that is one node, the root of a perfect subtree. An incomplete subtree
- * at the right edge of the tree needs several nodes, because its root is not stored.
+ * The tree nodes from which a proof is built. The plan has one entry for each hash of the proof, in order. An entry is
+ * usually a single stored node. But an incomplete subtree at the tree's right edge has no stored root, so its entry
+ * lists the nodes from which to compute that root, left to right.
  */
 export type ProofPlan = readonly (readonly NodeId[])[];
 

@@ -84,8 +84,8 @@ export function foldRight(hashes: readonly Bytes[]): Bytes {
 
 /**
  * The perfect subtrees that cover leaves begin … end − 1, left to right. For example, leaves 8 … 13 give subtrees of 4
- * and 2 leaves. The leaves must be those of one subtree of a log. That means that `begin` must be a multiple of the
- * smallest power of two that is at least end − begin.
+ * and 2 leaves. The range must be aligned: round its length up to a power of two, and `begin` must be a multiple of the
+ * result. In the example, 6 leaves round up to 8, and `begin` is a multiple of 8.
  */
 export function coverage(begin: number, end: number): readonly NodeId[] {
   const nodes: NodeId[] = [];

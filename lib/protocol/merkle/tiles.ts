@@ -1,6 +1,6 @@
 /**
- * The storage format of the Merkle tree. The tree is cut into tiles. A tile is a subtree of 8 levels, called its rows,
- * without the subtree's root. Its lowest row has up to 256 nodes, which are called its entries.
+ * The storage format of the Merkle tree. The tree is cut into pieces called tiles. A tile spans 8 levels of the tree,
+ * which are its rows. Its lowest row has up to 256 nodes, called its entries, and its top row has up to 2 nodes.
  *
  * Tiles are stacked in tiers. Tier 0 holds levels 0 to 7, so its entries are the leaves. Tier 1 holds levels 8 to 15,
  * and each of its entries is the root above one full tile of tier 0. In general, tier t holds levels 8t to 8t + 7, and
@@ -163,11 +163,11 @@ function bytesOf(entries: number): number {
 }
 
 /**
- * Reads the hash of a tree node whose row is in `STORED_ROWS`. A tile stores nodes in the order in which their subtrees
- * become complete. If one entry completes several nodes, the lower rows come first.
+ * Reads a stored hash from a tile. `row` is the tree level within the tile, and must be in `STORED_ROWS`.
  *
- * `entries` is the length of the tile's lowest row at the moment when the requested node becomes complete. `nodes` is
- * the number of stored nodes up to and including the requested node, and so gives that node's offset.
+ * A hash is appended to the tile when its subtree becomes complete, lower rows first. So the hash's offset follows from
+ * how full the tile was just after that append. At that moment the tile's lowest row had `entries` hashes, and the
+ * whole tile had `nodes` hashes, of which the requested hash was the last.
  */
 function readStored(tile: Uint8Array, row: number, column: number): Bytes | undefined {
   const entries = (column + 1) << row;

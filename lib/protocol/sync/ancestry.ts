@@ -1,8 +1,8 @@
 /**
- * P34: the IDs of the ancestors of the checkpoint, which is a block that the node is configured to trust. Below the
- * checkpoint a certificate proves nothing, because former validators can sign any block at their old heights. Only the
- * chain of parent IDs proves a block there, so the node reads the headers from the checkpoint downwards. This file
- * holds the IDs and chooses the peer to ask. The state is plain data.
+ * P34: tracks which blocks are ancestors of the checkpoint, a block that the node is configured to trust. The node
+ * cannot rely on certificates for blocks below the checkpoint, because former validators could sign forged blocks at
+ * their old heights. Instead the node downloads the headers from the checkpoint downwards, and follows their parent
+ * IDs. This file keeps those IDs, and chooses the peer to ask for the next headers. The state is plain data.
  */
 
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
@@ -29,8 +29,8 @@ export interface Ancestry {
 
 export interface Source {
   /**
-   * The request that the peer has not answered yet, if any. `from` is the first requested height, and `needed` is the
-   * height of `Ancestry.lowest` at the time of the request.
+   * The peer's unanswered request for headers, if any. `from` is the lowest requested height. `needed` is the height of
+   * the header that the node needed next when it sent the request.
    */
   request: { readonly from: Height; readonly needed: Height } | null;
   /**
@@ -85,7 +85,8 @@ export function validateAncestry(ancestry: Ancestry | null, height: Height, bloc
 }
 
 /**
- * Learns the IDs of further ancestors, from headers that lead up to the lowest block whose ID is known.
+ * Extends the list of the checkpoint's ancestors downwards. Starts at the header of the lowest known ancestor, and
+ * follows the parent IDs through `headers`.
  * @param headers consecutive headers, lowest first; those above the lowest known block are ignored
  * @returns how many headers were new, or a rejection if the headers are of another chain
  */
@@ -109,8 +110,8 @@ export function extendAncestry(ancestry: Ancestry, headers: readonly Header[]): 
 
 /**
  * Returns the peer to ask for headers now, if any. The peers take turns. If a response is late, the node asks the next
- * peer too, so a faulty peer cannot stall the download. It can only delay each request to an honest peer. That delay is
- * about a second, or twice the honest peer's `pageMs` (its time for a full response) if that is longer.
+ * peer too, so a faulty peer can delay the download but cannot stall it. The next peer is asked after about a second.
+ * If that peer is slow, the wait is longer: twice the time that its last full response took (`pageMs`).
  * @param peers the peers that may be asked; all others are forgotten
  */
 export function nextSource(

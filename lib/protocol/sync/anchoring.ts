@@ -17,15 +17,16 @@ export interface Anchoring {
   readonly prunedBelow: Map<PeerId, Height>;
   readonly turns: Map<PeerId, Turn>;
   /**
-   * The running trial, if any. A trial is a last chance for ordinary block sync before the node discards its history
-   * and skips ahead to an anchor. The node skips only if sync makes too little progress during the trial.
+   * The trial in progress, if any. Before a node that is far behind discards its history and skips to a recent block,
+   * it gives ordinary block sync a trial period. The node skips only if sync makes too little progress in that period.
    */
   trial: Trial | null;
 }
 
 /**
- * A period in which the node holds off skipping to an anchor, to see whether ordinary block sync makes progress. The
- * trial begins when a verified anchor proves that the node is more than one deduplication window behind.
+ * A period in which the node tests whether ordinary block sync makes progress, before it gives up and skips to a recent
+ * final block (an anchor). The trial begins when a verified anchor proves that the node is far behind: by more than the
+ * deduplication window, the number of recent transactions that a block must not repeat.
  */
 interface Trial {
   /** The tip when the trial began. */
@@ -35,7 +36,7 @@ interface Trial {
   readonly untilMs: number;
   /** The bytes of the transactions that ordinary sync has delivered since the trial began. */
   bytes: number;
-  /** The number of headers below the checkpoint that the node has read since the trial began (P34). */
+  /** How many headers of the trusted checkpoint's ancestors the node has downloaded since the trial began (P34). */
   headers: number;
 }
 
@@ -103,9 +104,9 @@ export const hasPruned = ({ prunedBelow }: Anchoring, peer: PeerId, height: Heig
   (prunedBelow.get(peer) ?? 0) > height;
 
 /**
- * If ordinary sync is working, ends the running {@link Trial}, so that the node does not skip to an anchor. Sync counts
- * as working if it has reached the anchor's height, or has delivered about as much as one response can hold. Less
- * progress does not count, because a faulty peer could otherwise hold the node back by serving one block at a time.
+ * Cancels the planned skip to a recent block (the anchor) if ordinary block sync is making enough progress, by ending
+ * the {@link Trial}. Enough means that sync has reached the anchor's height, or has delivered about one full response.
+ * A lower bar would let a faulty peer hold the node back, by serving one block at a time.
  */
 export function noteProgress(anchoring: Anchoring, { height, logSize }: Position): void {
   const { trial } = anchoring;

@@ -1,6 +1,7 @@
 /**
- * P22: decides which blocks to request next: ranges of blocks with their transactions, or an outline if many blocks are
- * missing. An outline skips blocks: it has only their transaction IDs, and then one last block with its transactions.
+ * P22: decides which blocks to request next. A node normally requests ranges of whole blocks. If it lacks many blocks,
+ * it requests an outline instead. In an outline only the last block is whole, and the blocks before it are "skipped":
+ * they are reduced to their transaction IDs.
  */
 import type { PeerId } from "@/lib/base/peer";
 import type { Height } from "@/lib/protocol/chain/ids";
@@ -30,17 +31,17 @@ export interface Arrived {
 /** Limits which blocks sync may skip. To skip blocks, sync downloads only their transaction IDs (an outline). */
 export interface Reach {
   /**
-   * The height of the checkpoint (a block that the node is configured to trust), or 0 if there is none. No outline
-   * skips this block, because the node must compare the block's ID with the trusted ID.
+   * The height of the checkpoint (a block that the node is configured to trust), or 0 if there is none. When sync skips
+   * blocks, it stops at this height and downloads the block whole, to compare the block's ID with the trusted ID.
    */
   readonly landmark: Height;
   /**
-   * Blocks up to this height are requested with their transactions, and never as an outline. Sync raises this height
-   * when it has asked a peer for an outline, and the peer has sent ordinary blocks instead. The value is
-   * {@link IN_ORDER} if the node wants every block.
+   * Up to this height, sync requests whole blocks, and never just their transaction IDs (an outline). Sync raises this
+   * height when a peer responds to an outline request with whole blocks. The value is {@link IN_ORDER} if the node
+   * wants every block whole.
    */
   wholeUntil: Height;
-  /** A validator that lacks more blocks than this asks for an outline. Default: {@link FAR_BEHIND}. */
+  /** A node that lacks more blocks than this requests only their transaction IDs. Default: {@link FAR_BEHIND}. */
   farBehind?: number;
 }
 
@@ -48,8 +49,8 @@ export interface Reach {
 export const IN_ORDER = Number.MAX_SAFE_INTEGER;
 
 /**
- * The maximum number of ranges that are requested or buffered, not counting the range right after the tip. Each range
- * takes at most RANGE_BYTES of memory (P23).
+ * The maximum number of block ranges that sync has requested or buffered at one time. The range right after the tip may
+ * be requested in addition. Each range takes at most RANGE_BYTES of memory (P23).
  */
 const RANGES_AHEAD_MAX = 6;
 /**
@@ -61,7 +62,7 @@ export const FAR_BEHIND = (RANGES_AHEAD_MAX + 1) * RANGE_BLOCKS_MAX;
 export interface Gap {
   readonly from: Height;
   readonly count: number;
-  /** The minimum number of blocks to request, even from a peer that has fewer. Default: 1. */
+  /** The request asks for at least this many blocks, even if the peer has reported fewer. Default: 1. */
   readonly least?: number;
 }
 
@@ -100,9 +101,9 @@ export function outlineGaps(
   const from = last + 1;
   const isLacked = lacked === from && highest > last;
   if ((highest - last <= farBehind && !isLacked) || last < wholeUntil) return null;
-  // If no peer can serve the next block (`isLacked`), request an outline that ends at the peers' newest block. An
-  // outline's last block must come with its transactions. The peers may have skipped blocks themselves, so their newest
-  // block may be the only one whose transactions they have.
+  // An outline has only the transaction IDs of its blocks, except for its last block, which the peer must send whole.
+  // If no peer has the next block whole (`isLacked`), the peers may have skipped blocks themselves. So end the outline
+  // at their newest block, which may be the only block that they have whole.
   const isToTip = isLacked || highest - last <= FAR_BEHIND;
   const end = isToTip ? Math.max(highest, last + OUTLINED_MIN) : highest - NEWEST_WHOLE;
   const until = landmark > last ? Math.min(landmark, end) : end;
@@ -113,7 +114,7 @@ export function outlineGaps(
   return isAsked ? [] : [{ from, count, least: isToTip ? OUTLINED_MIN : 1 }];
 }
 
-/** The smallest request, in blocks, to which a peer may respond with an outline (only the blocks' transaction IDs). */
+/** A peer may respond with only transaction IDs (an outline) if a request is for at least this many blocks. */
 const OUTLINED_MIN = RANGE_BLOCKS_MAX + 1;
 
 export function gaps({ heads, requests, ranges }: Coverage, tipHeight: Height): Gap[] {

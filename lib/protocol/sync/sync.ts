@@ -28,13 +28,14 @@ import { bodyBytes, expectedMs, type Transfer, transferOf } from "./transfer";
 export interface Sync extends Reach, Coverage {
   /** Each peer's last request that timed out. A late response to that request is still accepted. */
   readonly overdue: Map<PeerId, Request>;
-  /** Peers whose overdue response may still be in transit, and the time at which that response counts as lost. */
+  /** Peers that have timed out but may still be sending their response, each with the time when sync stops waiting. */
   readonly sending: Map<PeerId, number>;
   /** The size and duration of each peer's last large response, from which sync estimates the peer's bandwidth. */
   readonly transfers: Map<PeerId, Transfer>;
   /**
-   * The height of the last block whose request sync has postponed, and when the postponement began. Sync postpones the
-   * request while the block's transactions are already arriving outside sync, so that they are not downloaded twice.
+   * The block that sync has most recently put off requesting, and since when. If the node lacks only the transactions
+   * of one final block, and they are already arriving through the mempool, sync waits instead of downloading them
+   * twice.
    */
   postponed: { readonly height: Height; readonly sinceMs: number } | null;
   readonly banned: Set<PeerId>;
@@ -44,8 +45,8 @@ export interface Sync extends Reach, Coverage {
    */
   readonly empty: Map<PeerId, number>;
   /**
-   * The height of a block that no peer could send with its transactions, or 0. The blocks from this height on are
-   * requested as an outline, which has only the transaction IDs of the blocks that it skips.
+   * The height of a block that no peer could send whole, or 0. From this height on, sync asks the peers only for the
+   * blocks' transaction IDs (an outline).
    */
   lacked: Height;
   /** The next block that this node needs, and when the node first noticed that a peer lacks it. See `noteLack`. */
@@ -54,12 +55,13 @@ export interface Sync extends Reach, Coverage {
   readonly paces: Map<PeerId, number>;
   /** The highest final height that a peer has proven with a certificate, or that the checkpoint names. */
   goal: Height;
-  /** The number of times that the validator set has changed since the certificate of `goal` was verified. */
+  /** How many validator set changes this node has applied since a peer proved the height `goal`. See `ageGoal`. */
   goalAge: number;
   /**
-   * P43: the newest era (range of round numbers) that this node knows. An era begins when the operators revive a stuck
-   * table in a way that may give up final blocks. The node learns of a new era from a certificate or from the revival
-   * itself. A certificate from an older era cannot raise `goal`, because its block may have been given up.
+   * P43: the newest era that this node knows of. Operators can restart a stuck table (a revival), and may have to
+   * discard final blocks to do so. Such a revival jumps to a new range of round numbers, called an era. The node learns
+   * the new era from the revival or from a certificate. Sync ignores certificates of older eras when it sets `goal`,
+   * because their blocks may have been discarded.
    */
   era: number;
   /** How long a response may take before another peer is asked. */
@@ -89,9 +91,9 @@ const TIMEOUT_MAX_MS = 80_000;
 /** The minimum wait before a second peer is asked for the blocks right after the tip. */
 const SECOND_ASKED_MIN_MS = 1_000;
 /**
- * The size, in blocks, of a backup request: one that goes to a second peer because the first peer is late. The first
- * peer's response may still be in transit, so the backup request is kept this small unless the second peer is known to
- * be quicker. Successive backup requests double in size, from `first` up to `most`.
+ * The number of blocks to request from a second peer when the first peer is late. The number is small because the first
+ * peer's response may still arrive. It doubles with each such request, from `first` up to `most`. If the second peer is
+ * known to be quicker, it is asked for the whole range instead.
  */
 const SAMPLE_BLOCKS = { first: 4, most: 64 };
 /**
@@ -106,7 +108,7 @@ const LATENCY_MAX_MS = 2_000;
  */
 const LOST_MIN_MS = 20_000;
 
-/** Creates the sync state. With the default `reach`, every block is fetched in full and in order. */
+/** Creates the sync state. By default, sync skips no blocks: it fetches each with its transactions, in order. */
 export const createSync = (reach: Reach = { landmark: 0, wholeUntil: IN_ORDER }): Sync => ({
   ...reach,
   heads: new Map(),
@@ -128,8 +130,9 @@ export const createSync = (reach: Reach = { landmark: 0, wholeUntil: IN_ORDER })
 });
 
 /**
- * P43: records that a revival has begun a later era (range of round numbers). Discards the heights that peers have
- * proven so far, because the revival may have given up those blocks.
+ * P43: records that the table has entered a later era. An era is a range of round numbers, and a new era begins when
+ * operators restart a stuck table and may have discarded final blocks. The heights that peers have proven so far may
+ * refer to discarded blocks, so this function forgets them.
  */
 export function noteEra(sync: Sync, era: number, tipHeight: Height): void {
   if (era <= sync.era) return;
@@ -145,12 +148,13 @@ export function noteHead(sync: Sync, peer: PeerId, height: Height): void {
 }
 
 /**
- * P34: lowers `goal` (the height that sync aims for) if its certificate is too old to trust, and then returns true.
- * Each call adds `changes` to `goalAge`, the number of validator set changes since that certificate was verified.
+ * P34: counts validator set changes, and gives up the sync target (`goal`) once its certificate is too old to trust.
+ * Returns true if it has lowered `goal`.
  *
- * After `changesMax` changes, all honest signers of the certificate may have left the set. `goal` then falls back to
- * the tip or the checkpoint, whichever is higher. `era` (the newest known range of round numbers) falls back to the
- * tip's era. A peer can raise both again with a new certificate.
+ * The certificate is too old after `changesMax` changes, because all of its honest signers may have left the set by
+ * then. `goal` falls back to the tip or the checkpoint, whichever is higher. The certificate may also have raised `era`
+ * (the newest known range of round numbers), so `era` falls back to the tip's era. A peer can raise both again with a
+ * new certificate.
  * @param tip the certificate of the newest final block
  */
 export function ageGoal(
@@ -176,8 +180,8 @@ export function noteClaim(sync: Sync, peer: PeerId, height: Height): void {
 }
 
 function setHead(sync: Sync, peer: PeerId, height: Height): void {
-  // An unresponsive peer may have made the timeout long. The timeout is reset when a new peer appears, so that the new
-  // peer is asked soon.
+  // Reset the shared request timeout when a new peer appears. An unresponsive peer may have made the timeout long,
+  // which would delay the first request to the new peer.
   if (!sync.heads.has(peer) && !sync.paces.has(peer)) sync.timeoutMs = TIMEOUT_MIN_MS;
   sync.heads.set(peer, height);
 }
@@ -242,9 +246,9 @@ export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: 
   const held = sync.ranges.get(range.from);
   if (count === 0) {
     sync.empty.set(peer, request.askedAtMs);
-    // Drop the downloaded range that follows the requested blocks, so that the next request can be longer. (A request
-    // stops where a downloaded range begins.) A longer request may succeed where this one failed: a response must end
-    // with a block that has a certificate, and the peer may have a certificate only for a later block.
+    // The peer sent no blocks. A longer request may succeed: a response must end with a block that has a certificate,
+    // and the peer may have a certificate only for a later block. But a request never extends into a range that is
+    // already downloaded. So drop the downloaded range that follows the requested blocks.
     sync.ranges.delete(request.from + request.count);
   } else if (held === undefined || count > countIn(held.range)) sync.ranges.set(range.from, { peer, range });
   if (range.type === "range" && count > 0 && request.count > RANGE_BLOCKS_MAX)
@@ -253,16 +257,17 @@ export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: 
 }
 
 /**
- * True if the peer has sent as much as can be expected: an outline (the transaction IDs of skipped blocks), all
- * requested blocks that one range can hold, or at least half of a range's byte limit. In the last case, the next block
- * may have been too large to fit.
+ * True if a response is as large as can be expected from an honest peer. Each of these is enough:
+ * - The response is an outline (the transaction IDs of skipped blocks).
+ * - It has all requested blocks, or the maximum number of blocks for one response.
+ * - It fills at least half of the byte limit, so the next block may have been too large to fit.
  */
 const isComplete = (range: Range | Outline, { count }: Request): boolean =>
   range.type === "outline" ||
   range.blocks.length === Math.min(count, RANGE_BLOCKS_MAX) ||
   bodyBytes(range.blocks) >= RANGE_BYTES / 2;
 
-/** Ranks the peer behind all responsive peers, and behind the peers that failed earlier. */
+/** Makes this peer the last choice for requests, by giving it a longer expected response time than any other. */
 function putLast(sync: Sync, peer: PeerId, nowMs: number): void {
   sync.paces.set(peer, TIMEOUT_MAX_MS + nowMs);
 }
@@ -337,9 +342,9 @@ function noteLack(sync: Sync, next: Height, nowMs: number): void {
   if (lacked === next || wholeUntil === IN_ORDER || empty.size === 0 || heads.size === 0) return;
   if (sync.refused?.height !== next) sync.refused = { height: next, sinceMs: nowMs };
   const isLacked = [...heads.keys()].every((peer) => empty.has(peer) || sync.sending.has(peer));
-  // Normally, switch to an outline only when no request is open. But a peer that keeps reconnecting always has an open
-  // request, and could prevent the switch forever. So switch anyway `2 * TIMEOUT_MAX_MS` after a peer first responded
-  // that it lacks the block `next`.
+  // Decide whether to give up on getting block `next` whole. Normally, give up only when every peer lacks the block and
+  // no request is open. But a peer that keeps reconnecting always has an open request. So also give up once `2 *
+  // TIMEOUT_MAX_MS` has passed since the first peer said that it lacks the block.
   if (!(isLacked && requests.size + ranges.size === 0) && nowMs - sync.refused.sinceMs < 2 * TIMEOUT_MAX_MS) return;
   for (const peer of [...requests.keys()]) forgetRequest(sync, peer, nowMs);
   sync.lacked = next;
@@ -372,10 +377,11 @@ function askPeer(sync: Sync, to: PeerId, { from, count: wanted, least = 1 }: Gap
 }
 
 /**
- * If the request for the blocks right after the tip is late, asks another peer for them too. These blocks are urgent,
+ * If the request for the blocks right after the tip is late, asks a second peer for them too. These blocks are urgent,
  * because no later range can be applied without them.
- * How long the node waits before it asks depends on the bandwidth of the peer that it would ask next, not on that of
- * the late peer. A faulty peer therefore cannot prolong the wait by appearing slow.
+ *
+ * The wait before asking depends on the second peer's bandwidth, and not on the late peer's. A faulty peer therefore
+ * cannot prolong the wait by appearing slow.
  */
 function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   const { requests, ranges, paces, transfers, timeoutMs } = sync;
@@ -399,15 +405,16 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   if (to === undefined) return null;
   const count = first.from + first.count - next;
   const sample = Math.min(count, SAMPLE_BLOCKS.most, Math.max(SAMPLE_BLOCKS.first, next - first.from));
-  // Guess whether the late peer is still sending its response. If it is, a request for only a few blocks avoids
-  // downloading the whole range twice. Assume that the late peer is still sending if it has delivered a large response
-  // before, or has not failed. (A failed peer has `TIMEOUT_MAX_MS` or more in `paces`: see `putLast`.)
+  // Guess whether the late peer is still sending its response. If so, the second peer may be asked for only a few
+  // blocks, to avoid downloading the whole range twice. The guess is yes if the late peer has delivered a large
+  // response before, or is not marked as failed. (`putLast` marks a failed peer with a pace of at least
+  // `TIMEOUT_MAX_MS`.)
   const mayBeSending = [...requests].some(
     ([peer, request]) => request === first && (transfers.has(peer) || (paces.get(peer) ?? 0) < TIMEOUT_MAX_MS),
   );
-  // If the late request is for an outline (more than `RANGE_BLOCKS_MAX` blocks), never ask the second peer for only a
-  // few blocks. Applying those blocks would advance the tip. The late outline would then be useless, because an outline
-  // must start right after the tip.
+  // `isSample` means that the second peer is asked for only a few blocks. Never do that if the late request is for an
+  // outline (the transaction IDs of more than `RANGE_BLOCKS_MAX` blocks). The few blocks would advance the tip, and an
+  // outline is useless unless it starts right after the tip.
   const isSample = mayBeSending && (to !== quicker || !transfers.has(to)) && first.count <= RANGE_BLOCKS_MAX;
   if (to !== quicker && first.count > RANGE_BLOCKS_MAX) return null;
   return askPeer(sync, to, { from: next, count: isSample ? sample : count }, nowMs);

@@ -19,8 +19,8 @@ export interface Transfer {
 const MEASURED_BYTES_MIN = 24 * 1024;
 const ID_BYTES = 32;
 /**
- * The maximum factor by which `expectedMs` scales up a measured response time for a larger number of blocks. Such
- * scaling overestimates, because part of the measured time is latency, which does not grow with a response's size.
+ * `expectedMs` never estimates more than this multiple of the measured response time. The estimate grows in proportion
+ * to the number of blocks, which is too pessimistic: part of the measured time is latency, and latency does not grow.
  */
 const FACTOR_MAX = 8;
 

@@ -112,8 +112,8 @@ export function createWire(n: number): Wire {
 }
 
 /**
- * The message types that have their own tag on the wire. Two types have none. A `level` message is sent as an empty
- * `range` message from height 0, at which no block exists. An `upgrade` message is sent as the fixed bytes
+ * The messages that are encoded under their own type tag. The other two types are disguised as older messages. `level`
+ * is sent as an empty `range` message from height 0, where no block exists. `upgrade` is sent as the fixed bytes
  * `UPGRADE_NOTICE`.
  */
 type Encoded = Exclude<WireMessage, Level | UpgradeNotice>;
@@ -134,13 +134,16 @@ const idsPart = listUpTo(IDS_PER_MESSAGE_MAX, txIdPart);
 
 type Member<M extends { type: string }, K extends M["type"]> = Extract<M, { type: K }>;
 
-// The encoding of a `transactions` message: the transactions, then optionally their predecessors, then optionally the
-// sender's log size, then optionally the byte 1 for `toAll` (P19). A decoder tells the log size (8 bytes) from the flag
-// (1 byte) by the number of bytes that remain.
+// A `transactions` message is encoded as its transactions, followed by up to three optional fields (P19):
+// 1. `after`: for each transaction, the transaction that must come before it.
+// 2. `pendingAt`: the sender's log size, in 8 bytes.
+// 3. `toAll`: a flag, encoded as the single byte 1.
+// The decoder can tell whether field 2 is present from the number of bytes that remain.
 
 /**
- * The marker values of `Predecessor`, which names the transaction that must come first. A marker is encoded as one tag
- * byte, its index in this list. A transaction ID is encoded as the tag `NAMED.length`, followed by the ID.
+ * A transaction's predecessor (the transaction that must come first) is either an ID or one of these special values. A
+ * special value is encoded as one byte, its index in this list. An ID is encoded as the byte `NAMED.length`, followed
+ * by the ID.
  */
 const NAMED: readonly Predecessor[] = ["none", "previous", "unknown"];
 
@@ -270,12 +273,12 @@ const blockMembers = ({ finality }: CertificateParts) => {
 };
 
 /**
- * The bytes of the message `upgrade`, which tells a peer that its release is too old for the table. Old releases cannot
- * decode a new message type, so the message is disguised as a `hello`. The genesis in that `hello` has one unknown
- * parameter, whose name is the advice to upgrade.
+ * The bytes of the `upgrade` message, which tells a peer that its software is too old for the table. Old software
+ * cannot decode a new message type, so the message is disguised as a `hello`. The `hello` has a genesis with one
+ * unknown parameter, and that parameter's name is the advice to upgrade.
  *
- * This release's decoder must recognize these bytes too, and not reject them as a malformed `hello`, because a node of
- * the previous release can send them to an up-to-date peer.
+ * Nodes of the previous release may send these bytes even to an up-to-date peer. The decoder therefore recognizes them,
+ * instead of rejecting them as a malformed `hello`.
  */
 const UPGRADE_NOTICE = concatBytes(
   // Wire version 1, a `hello` with a genesis, genesis version 3.

@@ -32,8 +32,8 @@ export const REQUEST_BLOCKS_MAX = 2 ** 32 - 1;
  */
 export const RANGE_BYTES = 1.5 * MIB;
 /**
- * The maximum number of transaction IDs in one `outline` message (a sync response that skips blocks): 1 MiB of IDs. The
- * message must also have room for the heights of the IDs' blocks, and for one block with its transactions.
+ * The maximum number of transaction IDs in one `outline` message, a sync response that lists the IDs of many blocks.
+ * That many IDs take 1 MiB. The rest of the message is needed for the block heights, and for one whole block.
  */
 export const OUTLINE_IDS_MAX = 32 * KIB;
 /** The maximum number of headers in one response to `wantHeaders`: about 600 KiB. */
@@ -41,15 +41,16 @@ export const HEADERS_MAX = 2_048;
 /** The maximum number of validator set changes in one response to `wantAnchor`: about 1 MiB with 64 seats. */
 export const ANCHOR_STEPS_MAX = 64;
 /**
- * The maximum number of Merkle tiles (stored parts of the transaction log's tree) in one `anchor` message. The message
- * has at most one tile for each tier (8 levels of the tree), and the largest possible log has this many tiers.
+ * The maximum number of Merkle tiles in one `anchor` message. The log's Merkle tree is stored in pieces called tiles,
+ * each 8 levels high. The message has at most one tile per 8 levels, and the tallest possible tree has 53 levels above
+ * its leaves.
  */
 export const EDGE_TILES_MAX = 7;
 /** The maximum size of one Merkle tile in an `anchor` message. A completely filled tile has 10,880 bytes. */
 export const EDGE_TILE_BYTES_MAX = 11 * KIB;
 /**
- * The maximum size of a message between executors (E17). One response to a request for pieces of a state snapshot fits
- * into this size.
+ * The maximum size of a message between executors, the parts of the nodes that derive the Ethereum chain (E17). It is
+ * large enough for one response with pieces of a state snapshot.
  */
 export const EXECUTOR_BYTES_MAX = 320 * KIB;
 /**
@@ -57,16 +58,16 @@ export const EXECUTOR_BYTES_MAX = 320 * KIB;
  */
 export const PUSHED_TX_BYTES_MAX = KIB;
 /**
- * Like {@link PUSHED_TX_BYTES_MAX}, for the node to which the transaction was submitted. The limit is higher because no
- * other node can have the transaction yet.
+ * A node pushes its own clients' transactions to its peers up to this size, and announces larger ones by ID. The limit
+ * is higher than {@link PUSHED_TX_BYTES_MAX}, because no peer can have such a transaction yet.
  */
 export const OWN_PUSHED_TX_BYTES_MAX = 16 * KIB;
 
 /**
- * The wire level: a number that tells a peer which of the newer messages a node can decode. Every node announces its
- * level on every link, but only nodes of the previous software release read it. Such an older node withholds two things
- * from a peer until the peer has announced this level:
- * - the `standing` message, which reports the older node's software version and its operator's requests
+ * The protocol level that every node announces on every link, to show which of the newer messages it can decode. Only
+ * peers that run the previous release read the number. Until a node has announced this level, those peers do not send
+ * it:
+ * - the `standing` message, which reports the sender's software version and its operator's requests
  * - the blocks of a table whose parameters have changed
  */
 export const WIRE_LEVEL = 2;

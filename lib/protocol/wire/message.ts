@@ -50,8 +50,8 @@ export interface Level {
 }
 
 /**
- * Tells a peer to upgrade to a newer version of the software. Only nodes of the previous version send this notice, to
- * any peer from which they have no {@link Level} message yet. The current version ignores the notice.
+ * Tells a peer that its software is too old. The current release never sends this notice, and ignores it. Nodes of the
+ * previous release send it to every peer that has not yet sent them a {@link Level} message.
  */
 export interface UpgradeNotice {
   readonly type: "upgrade";
@@ -68,15 +68,15 @@ export interface TransactionsMessage {
   readonly type: "transactions";
   readonly txs: readonly Transaction[];
   /**
-   * The predecessor of each transaction in `txs` (see {@link Predecessor}). A missing list means `"unknown"` for every
-   * transaction. A node that runs the previous software version omits the list until it has received a greeting (an
-   * empty `hello`) from the peer.
+   * For each transaction in `txs`, the transaction that must come before it (see {@link Predecessor}). A missing list
+   * means `"unknown"` for every transaction. A sender that runs the previous release omits the list until it has
+   * received an empty `hello` from the receiver.
    */
   readonly after?: readonly Predecessor[];
   /**
-   * The size of the sender's log of final transactions, at a time when `txs` were still pending (P19). It tells the
-   * receiver that the transactions can have become final only after this log position. Sent only on tables of genesis
-   * version 3, and only together with `after`.
+   * The size of the sender's log (its number of final transactions) at a time when `txs` were still pending (P19). If
+   * any of `txs` has become final since, the receiver knows that its log index is at least this number. Sent only on
+   * tables of genesis version 3, and only together with `after`.
    */
   readonly pendingAt?: number;
   /**
@@ -113,7 +113,10 @@ export type BlockMessage =
   | { readonly type: "wantHeaders"; readonly from: Height; readonly count: number }
   | Headers;
 
-/** The response to `wantHeaders`: as many consecutive headers as the sender has, ending with the last requested one. */
+/**
+ * The response to `wantHeaders`. Its headers are consecutive, and end at the highest requested height. The lower
+ * headers are missing if the sender does not have them.
+ */
 export interface Headers {
   readonly type: "headers";
   /** The `from` of the request. */
@@ -161,8 +164,8 @@ export interface Anchor {
 
 export interface AnchorStart {
   /**
-   * The sender's newest final block. The anchor (`block`) is so far below `head` that at least `dedupWindow`
-   * transactions follow the anchor, counting those in `head`.
+   * The sender's newest final block. At least `dedupWindow` transactions follow `block`, up to and including `head`. A
+   * node that starts at `block` thus gets all the recent transactions that it needs to detect duplicates.
    */
   readonly head: CertifiedHeader;
   readonly block: RangeBlock;

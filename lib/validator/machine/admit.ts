@@ -43,7 +43,7 @@ const LOST = ignore("stale", "got a message of a branch that a revival has given
 const KNOWN = ignore("duplicate", "got a message that is known");
 const EARLY = ignore("future", "got a message that is too early to be judged");
 const UNWANTED = ignore("unwanted", "got blocks that were not asked for");
-/** The message is for the next height, and was buffered in `Neighbour.ahead`. */
+/** The message is too early to process. It is not dropped, but waits in the peer's buffer (`Neighbour.ahead`). */
 export const WAITS = ignore("future", "got a message of the next height");
 const UNWANTED_APPROVAL = ignore("unwanted", "got an approval of a change that is not known here");
 /**
@@ -108,9 +108,8 @@ function admitHello(node: NodeState, from: PeerId, signedGenesis: SignedGenesis 
   const peer = node.peers.get(from);
   if (peer === undefined) return UNKNOWN_PEER;
   if (signedGenesis === null) return "deliver";
-  // P23: refuse a peer that was on this network, then sent a hello for another network, and now wants to return on the
-  // same link. Otherwise the peer could switch back and forth, and each time make this node send all the messages for a
-  // newly connected peer.
+  // P23: a peer that has switched from this network to another cannot switch back on the same link. Each return would
+  // make this node resend all its messages for a newly connected peer, and the peer could repeat that without limit.
   if (peer.network === "other" && node.core.peers.has(from)) return UNKNOWN_PEER;
   // Skip hashing the genesis if both peers run in one process and share the genesis object, as in the sandbox. With 64
   // validators, hashing once per pair of peers would take seconds.
@@ -145,8 +144,8 @@ function admitApproval(
 }
 
 /**
- * P18: admits evidence of equivocation. A node that is behind buffers the evidence until it knows which validator had
- * the accused seat at that height, because no peer sends the evidence again.
+ * P18: admits evidence of equivocation. Evidence names a seat and a height, and a node that is behind may not know yet
+ * which validator held that seat. The node then buffers the evidence, because peers do not send it a second time.
  */
 function admitEvidence(node: NodeState, peer: Neighbour, message: WireMessage & { type: "evidence" }): Admission {
   const { seat, height } = message.evidence.first;
@@ -154,8 +153,8 @@ function admitEvidence(node: NodeState, peer: Neighbour, message: WireMessage & 
   if (table !== "unknown") return isAccused(node, table.validators[seat]?.signingKey, height) ? KNOWN : "verify";
   // Evidence for a height below 1 goes on to the checks, which reject it as malformed.
   if (height < 1) return "verify";
-  // Evidence for a future height may fill only half of this peer's message buffer. The chain may never reach that
-  // height, so the evidence could stay forever, and the peer's messages for the next height need room too.
+  // Buffer evidence for a future height only while this peer's buffer is less than half full. The chain may never reach
+  // that height, so the evidence could stay forever. The other half is kept for the peer's consensus messages.
   if (peer.ahead.length >= AHEAD_PER_PEER_MAX / 2) return EARLY;
   peer.ahead.push(message);
   return WAITS;
@@ -190,8 +189,8 @@ function holdAhead(node: NodeState, peer: Neighbour, height: number, message: Wi
 
 function isKnown({ core }: NodeState, message: ConsensusMessage): boolean {
   const { rounds } = core.current;
-  // A round has only one valid VRF output, so a second VRF commitment for the round would select the same proposer and
-  // counts as a duplicate (P5).
+  // P5: if the round already has a commitment (the VRF output that selects the proposer), any further commitment is a
+  // duplicate. A round has only one valid VRF output, so another commitment could not select a different proposer.
   if (message.type === "commitment") return !!rounds.get(message.commitment.round)?.commitment;
   if (message.type === "proposal") {
     const { proposal, attestation, nullifications } = message.bundle;

@@ -50,9 +50,8 @@ import type { TxPlace } from "@/lib/validator/records/blocks";
 import { awaitsVerdicts } from "./changes";
 
 /**
- * P7: builds a block after the batching delay, or immediately if the mempool already holds enough transactions for a
- * full block. Under CPU load, the delay lets the proposer wait briefly for more transactions. state/pacing.ts computes
- * the delay, which is measured from the start of the round.
+ * P7: waits briefly for more transactions, and then builds a block. Builds at once if the mempool can already fill a
+ * block. The wait grows with the CPU load (state/pacing.ts), and is measured from the start of the round.
  */
 export function gatherBlock(context: Context, build: Build): void {
   const { node, now, out } = context;
@@ -192,9 +191,9 @@ export function onBlockContent(context: Context, from: PeerId, header: Header, t
 }
 
 /**
- * Validates a block's header and transaction IDs before any transaction is downloaded (P8). Returns false if appending
- * the IDs to the log does not give the Merkle root in the header. The block may still be valid in that case. The
- * proposer signs only the header (P7), so the peer that relayed the IDs could have altered them.
+ * Validates a block's header and transaction IDs before any transaction is downloaded (P8). Returns false if the IDs do
+ * not match the header's Merkle root (`logRoot`). A mismatch does not make the block invalid: the proposer signs only
+ * the header (P7), so the peer that relayed the IDs may have altered them.
  */
 function take(context: Context, block: BuiltBlock, holders: readonly PeerId[]): boolean {
   const { node, out } = context;
@@ -245,9 +244,9 @@ function proceed(context: Context, blockId: BlockId): void {
   const block = node.blocks.assembly.blocks.get(blockId);
   const examination = node.blocks.examined.get(blockId);
   if (block === undefined || block.header === null || examination === undefined) return;
-  // Stop if the node lacks part of the deduplication window (the recent transaction IDs that a block must not repeat).
-  // This happens if, during the validation, the node has restarted its log at a recent block (an anchor). The duplicate
-  // check may then have missed the transactions before that block.
+  // Stop if the node no longer has all the recent transaction IDs that a block must not repeat. That happens if sync
+  // has skipped ahead to a recent block during this validation. The node has no IDs from before that block, so the
+  // duplicate check may have missed a repeated transaction.
   if (!hasWindow(node)) return;
   const { draw, repeats, parentId } = examination;
   if (draw === undefined || (draw === null && repeats === undefined)) return;
@@ -345,9 +344,8 @@ export function onRepeatsFound(
   const examination = context.node.blocks.examined.get(blockId);
   const header = context.node.blocks.assembly.blocks.get(blockId)?.header;
   if (examination === undefined || !header) return;
-  // Count a transaction as a duplicate only if it was finalized at an earlier height. Catch-up sync may have stored
-  // this same block during the lookup, in which case the lookup finds the block's own transactions at the block's own
-  // height.
+  // Count a transaction as a duplicate only if it was finalized at an earlier height. Sync may have stored this very
+  // block while the lookup was running, and the block's transactions must not count as duplicates of themselves.
   const start = windowStart(context.node.table.params, header.logSize - header.txCount);
   const at = places.findIndex((place) => place !== null && place.height < header.height && place.index >= start);
   examination.repeats =
