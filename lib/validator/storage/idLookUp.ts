@@ -27,7 +27,10 @@ export interface Runs {
   readonly engine: Engine;
   readonly shape: Shape;
   readonly keyOf: (id: TxId) => Key;
-  /** The index's hash tables on disk (runs.ts), in log order and without gaps. The first one covers position `from`. */
+  /**
+   * The index's hash tables on disk (runs.ts). Each one covers a range of log positions. The ranges are in ascending
+   * order, have no gaps, and the first range contains the position `from`.
+   */
   runs: readonly Run[];
   /** The first log position that the store keeps. */
   from: number;
@@ -56,10 +59,10 @@ export function suspectsOf(
 }
 
 /**
- * Checks on disk whether each suspect is really in the log. A suspect is an ID that matched the Bloom filter of a run
- * (runs.ts), and may be a false positive. For each ID that is in the log, writes the height and log position of its
- * newest occurrence into `places`.
- * @returns the first suspect for which the run cannot be read, or undefined if all suspects were checked
+ * Checks on disk whether each suspect is really in the log. A suspect is a transaction ID that matched the Bloom filter
+ * of a run (one of the index's hash tables), so it may be a false positive. If the ID is in the log, this function
+ * writes the height and log position of the ID's newest occurrence into `places`.
+ * @returns undefined if all suspects were checked. If a run is damaged, stops and returns the suspect that needed it.
  */
 export async function confirm(
   index: Runs,
@@ -74,8 +77,8 @@ export async function confirm(
     if (damaged !== undefined) return damaged;
   }
   if (lost.length === 0) return undefined;
-  // `lost` holds the log positions that the index pointed to, but at which no ID is stored. Such a position is an
-  // error, unless it was pruned during the look-up.
+  // The index pointed to the log positions in `lost`, but no ID is stored there. That is expected if pruning deleted
+  // the IDs during the look-up. For a position that has not been pruned, it is an error.
   const { logIndex } = await engine.read(["marks"], readKept);
   const position = lost.find((at) => at >= logIndex);
   if (position !== undefined) throw new StorageError("failed", `got no id at log position ${position}, want one`);
@@ -83,8 +86,9 @@ export async function confirm(
 }
 
 /**
- * Does the work of {@link confirm} for one batch of IDs. A record that several of the IDs need is read only once.
- * @param lost collects the log positions that the index points to, but at which no ID is stored
+ * Checks whether each ID of one batch is really in the log, and writes the positions that it finds into `places`. A
+ * database record that several of the IDs need is read only once.
+ * @param lost receives a log position whenever the index points to that position, but no ID is stored there
  */
 async function lookUp(
   reader: Reader,
@@ -111,8 +115,9 @@ async function lookUp(
   );
   for (const { suspect, spot } of hits) {
     const index = spot.first + spot.offset;
-    // `spot.first` is the key of the record that held this ID when the ID was indexed. If that record was damaged
-    // later, restore.ts may have split it into one record per block. In that case, find the record by log position.
+    // The log's IDs are stored in records, and the index remembers this ID's record by its key, `spot.first`. The key
+    // may be outdated, because restore.ts replaces a damaged record with one record per block. If the ID's offset is
+    // not in that record, search for the right record by log position.
     const found = spotIn(records.get(spot.first), spot) ?? (await recordsAt(reader, index, index + 1))[0];
     if (found === undefined) lost.push(index);
     else if (index > (places[suspect.at]?.index ?? -1) && idIn(found.record.ids, index - found.first) === suspect.id)

@@ -28,7 +28,10 @@ import {
   type Shape,
 } from "./runs";
 
-/** Loads the runs that cover the log without gaps from position `from`. Runs after a gap are ignored. */
+/**
+ * Loads the index's hash tables (runs), each of which covers a range of log positions. Starts with the run that
+ * contains position `from`, and stops at the first gap between runs.
+ */
 export async function loadRuns(engine: Engine, shape: Shape, from: number): Promise<Run[]> {
   const entries = await engine.read(["runs"], (reader) => reader.entries("runs", EVERYTHING));
   const byFirst = new Map<number, Run>();
@@ -88,8 +91,8 @@ export async function mergeRuns(engine: Engine, shape: Shape, from: readonly Run
 }
 
 /**
- * Deletes the runs that cover only log positions below `logIndex`. Also deletes any buckets that an interrupted merge
- * left behind for those positions.
+ * Deletes the index's hash tables (runs) that lie entirely below log position `logIndex`. A merge of runs that was
+ * interrupted may have left buckets that belong to no run. Those buckets are deleted too, if they lie below `logIndex`.
  */
 export function dropRunsBelow(engine: Engine, shape: Shape, logIndex: number): Promise<void> {
   const changes = Array.from({ length: shape.levels }, (_, level): Change[] => {
@@ -101,8 +104,8 @@ export function dropRunsBelow(engine: Engine, shape: Shape, logIndex: number): P
 }
 
 /**
- * Deletes a run if its bucket number `bucket` is missing or damaged. Call this after a look-up has failed to read that
- * bucket. One database transaction reads the bucket again and deletes the run, so an intact run is never deleted.
+ * Deletes one of the index's hash tables (a run) after a look-up has failed to read the given bucket of that run. The
+ * bucket is first read again, in the same database transaction. If the bucket is readable this time, the run is kept.
  */
 export const dropRun = (engine: Engine, run: RunId, bucket: number): Promise<void> =>
   engine.write(["runs", "buckets"], "relaxed", async (reader) => {

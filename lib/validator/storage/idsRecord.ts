@@ -13,8 +13,9 @@ import { PARAMS } from "@/lib/protocol/chain/params";
 export const TX_ID_BYTES = 32;
 const BLOCK_TXS_MAX = PARAMS.maxBlockTxs.max;
 /**
- * The maximum number of IDs in a record that covers several skipped blocks. The limit keeps the record, including its
- * block heights, smaller than 64 KiB, because Chromium is slow to store larger values.
+ * The maximum number of IDs in one record of skipped blocks. A node that is far behind skips blocks: it stores their
+ * transaction IDs first, and downloads the blocks later. The limit keeps the record, including its block heights,
+ * smaller than 64 KiB, because Chromium is slow to store larger values.
  */
 const SKIPPED_IDS_MAX = 1_408;
 

@@ -11,9 +11,11 @@ import { type Identity, StorageError } from "./store";
 
 export interface Schema extends DBSchema, Record<TableName, { key: string; value: Bytes }> {
   /**
-   * The record `identity` holds the node's keys and role. That record is an object instead of bytes, because a
-   * CryptoKey can be cloned but not serialized. The record `born` holds the identity's hash, written when the store was
-   * created (birth.ts).
+   * This database table has two records:
+   * - `identity`: the node's keys and role. It is stored as an object, because a CryptoKey cannot be serialized to
+   *   bytes.
+   * - `born`: a hash of the identity, written when the store was created. It reveals a key that was copied in from
+   *   elsewhere (birth.ts).
    */
   seat: { key: "identity" | "born"; value: Identity | Bytes };
 }
@@ -21,7 +23,7 @@ export interface Schema extends DBSchema, Record<TableName, { key: string; value
 export interface IndexedDbEngine extends Engine {
   /** Registers a listener that is called once, when the connection closes for any reason. */
   onClosed(listener: (error: StorageError) => void): void;
-  /** Closes the connection; all further calls reject with `lost`. */
+  /** Closes the connection. Every later read or write rejects with a StorageError whose code is `lost`. */
   lose(why: string): void;
 }
 
@@ -77,9 +79,9 @@ export function createIndexedDbEngine(database: IDBPDatabase<Schema>): IndexedDb
         await finish(transaction, changes, fresh);
         return { seen: await record };
       } catch (error) {
-        // If a key of `fresh` already existed (`ConstraintError`), return undefined, meaning that nothing was written.
-        // Treat an `AbortError` the same way, because Chromium does not always say why it aborted a transaction during
-        // its commit, and an existing key may be the cause.
+        // Returning undefined tells the caller that nothing was written, because one of the records to insert (`fresh`)
+        // already existed. IndexedDB normally reports this as a `ConstraintError`. An `AbortError` is treated the same
+        // way, because Chromium does not always give the reason when it aborts a commit.
         if (lost === undefined && error instanceof DOMException && UNDONE.includes(error.name)) return undefined;
         throw explain(error);
       }
@@ -142,7 +144,8 @@ async function carryOut<T>(
 async function finish(transaction: Writing, changes: readonly Change[], fresh: readonly Put[] = []): Promise<void> {
   const errors: unknown[] = [];
   transaction.done.catch(ignore);
-  // Use the raw transaction to avoid a promise for each change. Writing a range of blocks can take a thousand changes.
+  // Use the native IndexedDB transaction, because the `idb` wrapper would create a promise for each change. Writing a
+  // range of blocks can take a thousand changes.
   const raw = unwrap(transaction);
   raw.addEventListener("error", ({ target }) => errors.push((target as IDBRequest).error));
   try {
@@ -152,7 +155,8 @@ async function finish(transaction: Writing, changes: readonly Change[], fresh: r
     await transaction.done;
   } catch (error) {
     abort(transaction);
-    // The transaction's own error only says that it was aborted; the cause is in its requests.
+    // Throw the specific cause (a full disk or a duplicate key) if one of the transaction's requests reported it. The
+    // caught `error` may only say that the transaction was aborted.
     throw [...errors, transaction.error].find(isTelling) ?? error;
   }
 }

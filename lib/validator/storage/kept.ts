@@ -4,7 +4,10 @@ import { windowStart } from "@/lib/protocol/chain/params";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { Kept, Span, TxPlace } from "@/lib/validator/records/blocks";
 
-/** Returns the height and log position at which the stored history begins if its first block has this header. */
+/**
+ * Returns a block's height and the log position of its first transaction. The stored history begins at these two values
+ * if all earlier blocks are pruned.
+ */
 export const keptFrom = ({ height, logSize, txCount }: Header): Kept => ({ height, logIndex: logSize - txCount });
 
 /** Whether the chain allows pruning. Before chain version 3, a validator needs every ID of the log (P20). */
@@ -17,15 +20,17 @@ export function missingFrom(missing: Span | null, { height }: Kept): Span | null
 }
 
 /**
- * Returns the column of the first tile in this tier that pruning must keep. A tile is a stored piece of the log's
- * Merkle tree, a tier is one layer of tiles, and a column is a tile's index in its tier. The kept tiles are enough to
- * compute the tree's right edge at any log size from `logIndex` on, and to prove the inclusion of any ID from there on.
+ * Returns the index (column) of the first tile that pruning must keep in this tier. The log's Merkle tree is stored in
+ * pieces called tiles, and a tier is one layer of tiles.
+ *
+ * The kept tiles are enough to prove the inclusion of any ID from log position `logIndex` on. They are also enough to
+ * compute the tree's right edge for any log size from `logIndex` on.
  */
 export const firstKeptColumn = (tier: number, { logIndex }: Kept): number => Math.floor(logIndex / 256 ** (tier + 1));
 
 /**
- * P20: whether the log position of `place` lies in the deduplication window, in which case the next block must not
- * repeat the transaction's ID. A transaction that is older than the window may be submitted again.
+ * P20: true if the final transaction at `place` is within the deduplication window, the most recent part of the log.
+ * The next block must not repeat such a transaction. An older transaction may be submitted again.
  */
 export const isInWindow = (
   place: TxPlace | null,

@@ -1,9 +1,9 @@
 /**
- * The keys of records. Keys are strings, so that every storage engine can use the same keys. `numberKey` pads numbers
- * to a fixed width, so that their keys sort in numeric order.
+ * The keys of database records. Keys are strings, so that every storage engine can use the same keys. `numberKey` pads
+ * numbers to a fixed width, so that their keys sort in numeric order.
  *
- * The parts of a key are joined by "/". In ASCII, "0" follows "/", so the keys under the prefix "set" are those from
- * "set/" up to "set0".
+ * The parts of a key are joined by "/". The next ASCII character after "/" is "0", so the range ["set/", "set0")
+ * contains exactly the keys that begin with "set/".
  */
 import { type Certificate, certificateKey } from "@/lib/protocol/chain/certificate";
 import type { BlockId, Height, Seat } from "@/lib/protocol/chain/ids";

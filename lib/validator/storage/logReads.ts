@@ -1,4 +1,4 @@
-/** Reads the log's transaction IDs by position, whichever ID records hold them. */
+/** Reads the transaction IDs in a range of log positions. The range may span several database records. */
 import type { Bytes } from "@/lib/base/bytes";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { cutFilled, type LogPart } from "@/lib/protocol/chain/logPart";
@@ -59,11 +59,12 @@ interface Piece {
 }
 
 /**
- * Returns the slices of these records that cover log positions [from, until), each position once. Stops at the first
- * position that no record holds.
+ * Returns the slices of these ID records that cover log positions [from, until). Stops at the first position that no
+ * record holds.
  *
- * Stored records can overlap. restore.ts replaces a damaged record with one record per block, and the last of those
- * blocks may also have IDs in the next record.
+ * Each position is covered only once, although stored records can overlap. An overlap arises if a block's IDs are split
+ * between two records and one of the two is damaged: restore.ts then writes all of the block's IDs to a new record, and
+ * keeps the undamaged record too.
  */
 function piecesOf(records: readonly Placed[], from: number, until: number): Piece[] {
   const found: Piece[] = [];

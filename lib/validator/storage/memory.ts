@@ -1,6 +1,7 @@
 /**
- * The in-memory store, for tests and for seats that are not persisted. It wraps tables.ts in promises. Two stores on
- * the same `MemoryTables` act like two tabs on one database. Tests simulate a restart with `copyTables`.
+ * The in-memory store, for tests and for validators that persist nothing. It wraps the synchronous functions of
+ * tables.ts in promises. Two stores that share one `MemoryTables` act like two browser tabs that share one database.
+ * Tests simulate a restart with `copyTables`.
  */
 import { StorageError, type Store } from "./store";
 import {

@@ -1,7 +1,9 @@
 /**
- * An in-memory index of which `pool` record holds each transaction that was submitted to this node. There is one record
- * per write, because one record per transaction would be too slow at thousands of transactions a second. A record is
- * deleted when all of its transactions are final.
+ * Transactions that are submitted to this node are stored in the database table `pool`. This in-memory index maps each
+ * transaction ID to the record that holds the transaction.
+ *
+ * The transactions of one write share a record, because one record per transaction would be too slow at thousands of
+ * transactions a second. A record is deleted when all of its transactions are final.
  */
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { numberKey } from "./keys";

@@ -1,10 +1,12 @@
 /**
- * The changes that one database transaction makes to the stored pool (P19).
+ * The changes that one database transaction makes to the stored pool (the mempool, P19).
  *
- * In chain version 3, the write that makes a pool entry final must also remove the entry from its pool record. Earlier
- * versions may leave final entries in the record, because a restarting node finds their IDs in the log and ignores
- * them. Version 3 prunes old IDs from the log, so a restarting validator could miss that such an entry is final, and
- * propose it again.
+ * A restarting validator must not propose a stored transaction that is already final. How that is prevented depends on
+ * the chain version:
+ * - Before version 3, a final transaction may stay in the stored pool. After a restart, the validator finds its ID in
+ *   the log and ignores it.
+ * - In version 3, old IDs are pruned from the log, so that look-up could miss the transaction. The write that stores a
+ *   transaction as final must therefore also remove it from the stored pool.
  */
 import type { Header } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -19,7 +21,10 @@ import { only } from "./keys";
 import type { PoolIndex } from "./poolIndex";
 import { open, POOL_CHUNK_MAX, poolRecord, putPool } from "./records";
 
-/** What the store has looked up about the submissions in a database transaction, before that transaction begins. */
+/**
+ * Says which newly submitted transactions are already final, so that the store does not add them to the pool. The store
+ * looks this up before it begins the write.
+ */
 export interface Submitted {
   /**
    * Maps the ID of each submission to its height and log position, or to null if it is not in the log. Before chain
@@ -27,18 +32,23 @@ export interface Submitted {
    */
   readonly places: ReadonlyMap<TxId, TxPlace | null>;
   /**
-   * The genesis, which defines the deduplication window. The store loads it only if a submission was found in the log,
-   * or may become final in this database transaction. Otherwise it is null.
+   * The genesis, whose parameters give the size of the deduplication window. The size matters only for a submitted
+   * transaction that is final. This field is therefore null unless a submitted transaction was found in the log, or the
+   * same write also stores final blocks.
    */
   readonly signedGenesis: SignedGenesis | null;
 }
 
 export interface PoolWrites {
-  /** Adds entries to the pool, except those that are already in it or are final within the deduplication window. */
+  /**
+   * Adds transactions to the pool. Skips a transaction that is already in the pool, or that became final recently
+   * (within the deduplication window).
+   */
   keep(entries: readonly PoolEntry[], tip: Header | undefined): void;
   /**
-   * Removes newly final transactions from the pool. `part` holds their IDs, which begin at log position `first`. Also
-   * remembers those positions, so that a later call of `keep` does not put the transactions back into the pool.
+   * Removes newly final transactions from the pool. `part` holds their IDs, and `first` is the log position of the
+   * first ID. If `keep` is later called with one of these transactions, it sees that the transaction is final and skips
+   * it.
    */
   settle(first: number, part: LogPart): void;
   drop(ids: Iterable<TxId>): void;

@@ -1,7 +1,7 @@
 /**
- * A procedure is a sequence of store calls that both the runtime and the simulator can run. The runtime's store returns
- * promises, but the simulator's store returns plain values, because simulated time is virtual. A procedure is written
- * as a generator, so that the same code works with both stores.
+ * A procedure is a generator function that makes store calls. Because it is a generator, the same code can run in two
+ * ways. A real validator runs it asynchronously, because the validator's store returns promises. The simulator runs it
+ * synchronously, because the simulator uses virtual time and its store returns plain values.
  */
 import type { Store } from "./store";
 
@@ -31,7 +31,7 @@ export async function runAsync<T>(procedure: Procedure<T>): Promise<T> {
   return step.value;
 }
 
-/** Runs a procedure whose store and verifier never return a promise. */
+/** Runs a procedure synchronously. Every call that the procedure waits for must return a plain value, not a promise. */
 export function runSync<T>(procedure: Procedure<T>): T {
   let step = procedure.next();
   while (!step.done) step = procedure.next(step.value);

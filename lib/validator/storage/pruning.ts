@@ -99,10 +99,13 @@ async function nextKept(reader: Reader, before: Kept, height: Height): Promise<K
 }
 
 /**
- * Returns the changes that delete the history between its old start, `before`, and its new start, `kept`. The ranges
- * begin at `before` and not at 0, because LevelDB, on which browsers build IndexedDB, scans every deleted key of a
- * range until it compacts its files.
- * @param records the key range of the ID records to delete
+ * Returns the changes that delete old history. `before` is where the stored history begins now, and `kept` is where it
+ * will begin.
+ *
+ * The deleted key ranges begin at `before` rather than at 0, for speed. Browsers build IndexedDB on LevelDB, and until
+ * LevelDB compacts its files, it still scans keys that were deleted earlier.
+ * @param records the key range of the transaction ID records to delete
+ * @param changes the blocks that change the validator set, which are never deleted
  */
 export function removals(before: Kept, kept: Kept, records: Span, changes: readonly SetChange[]): Change[] {
   const heights = without(
@@ -124,8 +127,8 @@ export function removals(before: Kept, kept: Kept, records: Span, changes: reado
 }
 
 /**
- * Returns the changes that record `kept` as the start of the stored history. They also remove the heights below it from
- * `missing`, the span of blocks that await backfill.
+ * Returns the changes that update two metadata records after pruning. The record `kept` gets the new start of the
+ * stored history. The record `missing`, the span of heights that await backfill, loses the pruned heights.
  */
 export function marksOf(kept: Kept, missing: Span | null): Change[] {
   const left = missingFrom(missing, kept);

@@ -1,7 +1,7 @@
 /**
  * The read set of a database transaction: the stored values that its write batches depend on. They are read in one
- * round trip, before any change. If a metadata record (a "mark") is damaged, the value that allows the least is
- * assumed.
+ * round trip, before any change. If a metadata record (a "mark") is damaged, the store assumes the most restrictive
+ * value. For example, if the vote floor is damaged, the store refuses votes.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { Height } from "@/lib/protocol/chain/ids";
@@ -39,21 +39,23 @@ export interface ReadSet {
   readonly tipHeight: Height;
   readonly missing: Span | null;
   /**
-   * The stored blocks that change the validator set. They are read only if a batch adopts an anchor, a recent final
-   * block at which the stored history restarts.
+   * The stored blocks that change the validator set, which must be spared when old history is deleted. They are read
+   * only if a batch makes the node jump ahead to a recent final block (an anchor), because that jump deletes the
+   * history before the block.
    */
   readonly setChanges: readonly SetChange[];
   /**
-   * The changes that repair damaged records (see {@link readMends}). Empty unless a batch sets the flag `forgot`, which
-   * says that the store may lack some of the validator's votes.
+   * The changes that repair damaged metadata records ({@link readMends}). The repairs are made only when the validator
+   * starts to recover from lost data, so this list is empty unless a batch sets `forgot` (votes may be missing).
    */
   readonly mends: readonly Change[];
 }
 
 /**
- * The attempt number that is assumed if the record `promised` is damaged. The founders may need several attempts to
- * agree on a genesis. `promised` holds the highest attempt that this validator has acknowledged, and the store refuses
- * the genesis of any lower attempt. The assumed number is above every real attempt, so every genesis is refused.
+ * A stand-in for the value of the record `promised`, if that record is damaged. The first validators may need several
+ * numbered attempts to agree on a genesis. `promised` holds the highest attempt that this validator has acknowledged,
+ * and the store refuses a genesis from a lower attempt. The stand-in is higher than any real attempt, so the store
+ * refuses every genesis.
  */
 const DAMAGED_PROMISE = Number.MAX_SAFE_INTEGER - 1;
 
@@ -76,9 +78,11 @@ export async function readPromise(reader: Reader): Promise<number | "damaged"> {
 }
 
 /**
- * Reads which genesis this validator last acknowledged during the founding: its network ID, and the number of the
- * attempt that proposed it. Returns null if the record is missing or damaged. Without the record, the validator cannot
- * recognize the genesis that it has acknowledged, so it acknowledges no further genesis in that attempt.
+ * Reads the network ID and attempt number of the last genesis that this validator acknowledged. (The first validators
+ * may need several numbered attempts to agree on a genesis.)
+ *
+ * Returns null if the record is missing or damaged. The validator then acknowledges no further genesis in the same
+ * attempt, because it cannot tell whether that would contradict its earlier acknowledgement.
  */
 export async function readPromisedNetwork(reader: Reader): Promise<PromisedNetwork | null> {
   const key = "promisedNetwork";
@@ -121,9 +125,9 @@ export function scopeOf(batches: readonly WriteBatch[], collects: boolean): Tabl
 
 /**
  * Reads the stored values that these batches depend on.
- * @param decided the height of the tip that this store knows. Key scans start at this height, since certificates and
- *   candidates below it are already deleted. Scanning from 0 would be slow: LevelDB, on which browsers build IndexedDB,
- *   visits every deleted key of a range until it compacts its files.
+ * @param decided the height of the last final block that this store knows. Certificates and proposed blocks below this
+ *   height are already deleted, so key scans start here. Starting at 0 would be slow: browsers build IndexedDB on
+ *   LevelDB, which still visits deleted keys until it compacts its files.
  * @param isAlone true if no other tab or process can have appended blocks
  */
 export async function loadReadSet(
@@ -163,12 +167,13 @@ export async function loadReadSet(
 }
 
 /**
- * P17: returns the changes that repair two records, if they are damaged:
- * - `revival`, the record of a stuck table's restart, is removed.
- * - `promised`, the highest attempt at a genesis that this validator has acknowledged, becomes {@link DAMAGED_PROMISE}.
+ * P17: returns the changes that repair two metadata records, if they are damaged:
+ * - `revival` holds the plan to restart a network that can no longer form a quorum. A damaged record is deleted.
+ * - `promised` holds the number of the last attempt to agree on a genesis that this validator acknowledged. A damaged
+ *   record is overwritten with {@link DAMAGED_PROMISE}.
  *
- * Without this repair, the validator would find the damage at every start, and go through recovery each time. The
- * repair does not hide the loss, because the same write sets `forgot`, the flag that says votes may be missing.
+ * Without the repair, the validator would find the same damage at every start, and go through recovery each time. The
+ * validator still recovers once, because the same write sets `forgot`, the flag that says votes may be missing.
  */
 async function readMends(reader: Reader): Promise<Change[]> {
   const revival = open("marks", "revival", revivalRecord, await reader.get("marks", "revival"));

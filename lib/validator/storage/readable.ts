@@ -27,7 +27,7 @@ export const readable = (...args: Parameters<typeof readableBlocks>): Promise<re
   runAsync(readableBlocks(...args));
 
 /**
- * True if the error may mean only that one record cannot be read, while the store still works. A caller may then go on
- * without the record, but only if no vote depends on it.
+ * True if the error has the code `failed`, which is how the store reports a damaged record. The rest of the store may
+ * still work, so the caller may continue without the record, provided that no vote depends on it.
  */
 export const isUnreadable = (error: unknown): boolean => error instanceof StorageError && error.code === "failed";

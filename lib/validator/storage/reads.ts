@@ -122,7 +122,7 @@ export const readLastBlock = (engine: Engine, { from, until }: Span, logSizeMax:
     return assemble([found], ids, pieces)[0] ?? null;
   });
 
-/** Reads the span of missing heights. Returns null if no skipped block is missing. */
+/** Reads the span of heights whose blocks the node skipped and must still download. Returns null if there are none. */
 export async function readMissing(reader: Reader): Promise<Span | null> {
   return openWhole("marks", "missing", missingRecord, await reader.get("marks", "missing")) ?? null;
 }

@@ -51,7 +51,8 @@ export async function rebuilding<T>(engine: Engine, read: () => Promise<T>): Pro
 const REBUILT: readonly TableName[] = ["ids", "tiles", "bodies", "pool", "blocks", "marks"];
 
 /**
- * Rebuilds one record. Returns false if it can be neither corrected (corrections.ts) nor derived from other records.
+ * Repairs one damaged record, either by correcting a flipped bit (corrections.ts) or by recomputing the record from
+ * other records. Returns false if neither works.
  */
 async function rebuild(engine: Engine, { table, key }: DamagedRecord): Promise<boolean> {
   if (!REBUILT.includes(table)) return false;
@@ -73,12 +74,12 @@ const derived = (reader: Reader, table: TableName, key: string): Promise<Put | u
         : undefined;
 
 /**
- * Rebuilds the record `kept`, which says where the stored history begins. That is not always the oldest stored block,
- * because pruning spares the blocks that change the validator set. The new record therefore names the first stored
- * block that does not change the set, or the tip if every stored block changes it.
+ * Rebuilds the record `kept`, which names the first block of the unpruned history. The oldest stored block may be the
+ * wrong answer, because blocks that change the validator set survive pruning. This function therefore picks the oldest
+ * stored block that does not change the set, or the tip if every stored block changes it.
  *
- * If the history really began with a set change, the new record names a slightly later block. That is harmless, because
- * a block that changes the set is never pruned, and so stays in the store anyway.
+ * If the true first block happens to change the set, the function picks a slightly later block. No block is lost that
+ * way, because the blocks that it passes over are never pruned.
  */
 async function keptAnew(reader: Reader): Promise<Put | undefined> {
   const changes = new Set((await readSetChanges(reader)).map(({ height }) => height));
@@ -90,8 +91,9 @@ async function keptAnew(reader: Reader): Promise<Put | undefined> {
 }
 
 /**
- * Returns the log position at which the stored IDs begin, by walking back from position `until` to the first gap. The
- * IDs can begin before the first stored block, because the deduplication window may reach back that far.
+ * Returns the log position at which the stored transaction IDs begin. It walks back from position `until` until an ID
+ * is missing. The store may hold IDs that are older than its first block, because it needs them to detect duplicate
+ * transactions.
  */
 async function firstLogged(reader: Reader, until: number): Promise<number> {
   for (let at = until; ; ) {

@@ -1,7 +1,9 @@
 /**
- * The encoding of all records except the identity: the canonical encoding of lib/protocol/chain, plus a checksum.
- * Certificates are encoded as if the validator set had the maximum size, so that a record can be decoded before the
- * genesis, and thus the number of validators, is known.
+ * The encodings of all database records except the node's identity (its keys and role). A record is the canonical
+ * encoding from lib/protocol/chain, plus a checksum.
+ *
+ * A certificate's encoding depends on the number of validators, which is unknown until the genesis has been read.
+ * Stored certificates are therefore encoded as if the validator set had the maximum size.
  */
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
 import {
@@ -62,8 +64,9 @@ export interface CandidateRecord {
 }
 
 /**
- * The network ID of the genesis that this validator signed in one attempt at founding the table (P25). If the validator
- * has since acknowledged a later attempt, the record is ignored.
+ * P25: identifies the genesis that this validator last signed. The first validators may need several numbered attempts
+ * to agree on a genesis. `attempt` is the attempt's number, and `network` is the hash of the genesis. The record is
+ * ignored once the validator has acknowledged a later attempt.
  */
 export interface PromisedNetwork {
   readonly attempt: number;
@@ -72,9 +75,8 @@ export interface PromisedNetwork {
 
 export const heightRecord: Codec<Height> = codec("height", u64);
 /**
- * The number of the latest founding attempt that this validator has acknowledged, or −1 for none. In a founding
- * attempt, the validators try to agree on a genesis. The record holds the number plus one, because the encoding is
- * unsigned.
+ * The first validators may need several numbered attempts to agree on a genesis. This record says which attempt this
+ * validator acknowledged last. It stores the attempt's number plus one, so that 0 can mean "none".
  */
 export const attemptRecord: Codec<number> = codec("attempt", u64);
 export const promisedNetworkRecord = codec(
@@ -198,7 +200,8 @@ export const putBody = (height: Height, blockId: BlockId, body: readonly Transac
     const size = bytes.length > PIECES_MAX * PIECE_BYTES ? bytes.length : PIECE_BYTES;
     return Array.from({ length: Math.ceil(bytes.length / size) }, (_, number) => {
       const piece = bytes.subarray(number * size, (number + 1) * size);
-      // The key includes the piece's size, so that a range of bodies can be measured without reading them.
+      // The key includes the piece's size, so that the size of a body can be computed from its keys, without reading
+      // the body.
       const key = `${blockKey(height, blockId)}/${number}/${numberKey(piece.length)}`;
       return put("bodies", key, plainRecord, piece);
     });

@@ -22,9 +22,10 @@ const PAUSE_MS = 4_000;
 const QUOTA_FRACTION = 0.05;
 const KEY = "reserve";
 /**
- * Matches the keys that show that a reserve was written completely. A reserve is stored under the key prefix
- * `reserve/a` or `reserve/b`, and its filler record `<prefix>/0` is written last. The bare prefix matches too, because
- * earlier software releases wrote the whole reserve as one record under that key.
+ * Matches a key whose presence proves that the reserve (the filler that occupies disk space) was written completely.
+ * The filler's records are under `reserve/a/` or `reserve/b/`, and the record `0` is written last, so `reserve/a/0` and
+ * `reserve/b/0` match. `reserve/a` and `reserve/b` match too, because stores from earlier releases have the whole
+ * reserve in one record with such a key.
  */
 const WHOLE = /^reserve\/[ab](\/0)?$/;
 /** The key range of all filler records. */
@@ -58,9 +59,15 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
    */
   let state: "unknown" | "kept" | "full" | "spent" = "unknown";
 
-  /** How often the reserve has been deleted. A deletion also removes the pieces of a reserve that is being written. */
+  /**
+   * Counts the deletions of the reserve. A deletion also removes the pieces of a half-written reserve, so `keep`
+   * watches this counter, and gives up if it changes.
+   */
   let deletions = 0;
-  /** The running call of `keep`. Overlapping calls share it, because each would delete the other's pieces. */
+  /**
+   * The promise of the `keep` call that is in progress. Concurrent calls share this promise, because two calls that
+   * both wrote a reserve would delete each other's records.
+   */
   let keeping: Promise<boolean> | null = null;
 
   /**
@@ -72,7 +79,9 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
     const { quotaBytes } = await engine.usage();
     const bytes = Math.min(BYTES, Math.floor(QUOTA_FRACTION * (quotaBytes ?? Number.POSITIVE_INFINITY)));
     const old = await engine.read(["marks"], (reader) => reader.keys("marks", RESERVE_KEYS));
-    // Use the prefix that does not hold a complete reserve, because a failure deletes everything under that prefix.
+    // A reserve is stored under one of two key prefixes. Write the new reserve under the prefix that the old, complete
+    // reserve does not use. If writing fails, everything under the new prefix is deleted, and the old reserve must
+    // survive.
     const side = old.some((key) => WHOLE.test(key) && key.startsWith(`${KEY}/a`)) ? `${KEY}/b` : `${KEY}/a`;
     try {
       // Write the piece at offset 0 last, so that its presence shows that all pieces exist.
@@ -89,9 +98,8 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
       await change({ type: "remove", table: "marks", range: within(side) });
       throw error;
     }
-    // Delete the old reserve, but keep the keys under `side`, the prefix of the new reserve. `old` contains such
-    // keys if an interrupted attempt has left them. Those records have just been overwritten, and are now part of the
-    // new reserve.
+    // Delete the old reserve. `old` may also list leftovers of an interrupted attempt under the new prefix, `side`. Do
+    // not delete those keys, because they now hold pieces of the new reserve.
     const replaced = old.filter((key) => !key.startsWith(side));
     await change(...replaced.map((key): Change => ({ type: "remove", table: "marks", range: only(key) })));
   }
@@ -112,7 +120,8 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
       state = "kept";
     } catch (error) {
       if (!isQuota(error)) throw error;
-      // A failed attempt leaves the old reserve in place, if there was one and `spend` has not deleted it.
+      // The disk is too full for a new reserve. If the state was `full`, leave it as it is: a failed write does not
+      // delete the old reserve, so `spend` may still free it. In the other states, there is no reserve to free.
       if (before !== "full") state = "spent";
     }
     return state === "kept";

@@ -45,9 +45,11 @@ export const fillBlocks = (
   });
 
 /**
- * Returns the changes that make the stored transaction IDs match these consecutive blocks. Normally the IDs are already
- * stored, and only the block heights that are stored with them may need correcting. If a block's IDs were in a damaged
- * record, they are written to a new record, one for each such block.
+ * Returns the changes that make the stored transaction IDs match these consecutive blocks. There are two cases:
+ * - Normally a block's IDs are already stored, each with a block height. Only the heights are corrected, if they are
+ *   wrong.
+ * - If some of a block's IDs are missing because their record is damaged, all of the block's IDs are written to a new
+ *   record.
  */
 async function idsOf(
   reader: Reader,
@@ -73,8 +75,10 @@ const remove = (table: TableName, key: string): Change => ({ type: "remove", tab
 
 /**
  * Corrects the block heights in a record of transaction IDs. Returns a list with the corrected record, or an empty list
- * if the heights already agree with `blocks`. The heights can be wrong if the record was written before the blocks
- * arrived, because they were then as a peer reported them, and unverified.
+ * if the heights already agree with `blocks`.
+ *
+ * The heights can be wrong because a node that is far behind downloads the IDs before the blocks. Until the blocks
+ * arrive, it stores the heights that a peer reported, without being able to verify them.
  */
 function withHeights({ first, record }: Placed, blocks: readonly FinalBlock[]): Placed[] {
   const filled: Filled[] = [];

@@ -22,8 +22,10 @@ export interface Shape {
 }
 
 /**
- * The default sizes: 2¹⁴ IDs in memory (about 4 MB), buckets of 32 KiB (values above 64 KiB are slow in Chromium), and
- * runs of up to 2²² IDs.
+ * The default sizes of the ID index:
+ * - Up to 2¹⁴ new IDs (about 4 MB) stay in memory before they are written to disk as a hash table (a run).
+ * - A bucket has about 32 KiB, because Chromium is slow to store values above 64 KiB.
+ * - The largest run holds 2²² IDs.
  */
 export const SHAPE: Shape = { runIds: 2 ** 14, bucketIds: 2 ** 11, levels: 5 };
 
@@ -69,9 +71,9 @@ export function runOfKey(key: string): RunId {
 export type Key = readonly [a: number, b: number];
 
 /**
- * Returns the function that maps an ID to its key: the ID's first 64 bits, encrypted with a four-round Feistel network.
- * IDs are hashes, but an attacker can search for transactions whose IDs share a prefix. The secret keeps such IDs from
- * landing in the same bucket.
+ * Returns a function that maps a transaction ID to its key in the hash tables. The key is the ID's first 64 bits,
+ * encrypted under `secret` with a four-round Feistel network. Without the encryption, an attacker could overfill one
+ * bucket, by searching for transactions whose IDs begin with the same bits.
  */
 export function keyMaker(secret: Bytes): (id: TxId) => Key {
   const words = new DataView(taggedHash("rt/index/v1", secret).buffer);
@@ -107,16 +109,22 @@ function scramble(word: number): number {
   return hash ^ (hash >>> 16);
 }
 
-/** The position of an ID: the log position at which its ID record begins, and its offset in that record. */
+/**
+ * Says where a transaction ID is stored. The log's IDs are stored in records of consecutive IDs. `first` is the log
+ * position of the record's first ID, and `offset` is this ID's index within the record.
+ */
 export interface Spot {
   readonly first: number;
   readonly offset: number;
 }
 
 /**
- * One bucket of a hash table, as 32-bit words in this machine's byte order. Each entry has four words: two for the ID's
- * {@link Key}, then `Spot.first` and `Spot.offset`. Only the low 32 bits of `Spot.first` are stored. `spotsIn` restores
- * the high bits from the log position at which the run begins.
+ * One bucket of a hash table, as 32-bit words in this machine's byte order. Each transaction ID has an entry of four
+ * words:
+ * - Words 0 and 1: the ID's {@link Key}.
+ * - Word 2: the low 32 bits of `Spot.first`, which identifies the record that holds the ID. `spotsIn` restores the high
+ *   bits.
+ * - Word 3: `Spot.offset`, the ID's index within that record.
  */
 export type Bucket = Uint32Array<ArrayBuffer>;
 const ENTRY_WORDS = 4;
@@ -130,17 +138,18 @@ export function addEntry(words: number[], key: Key, first: number, offset: numbe
 }
 
 /**
- * Returns the positions of the IDs with this key, in a run that begins at `runFirst`. Usually there is one. There can
- * be more, because an ID may recur after the deduplication window, and because an attacker can find two IDs with the
+ * Searches a bucket for a key, and returns where each matching ID is stored. Usually at most one ID matches. Several
+ * can match, because an ID may recur after the deduplication window, and because an attacker can find two IDs with the
  * same first 64 bits in 2³² trials.
+ * @param runFirst the first log position that the bucket's hash table (its run) covers
  */
 export function spotsIn(bucket: Bucket, [a, b]: Key, runFirst: number): Spot[] {
   const spots: Spot[] = [];
   for (let at = 0; at < bucket.length; at += ENTRY_WORDS)
     if (bucket[at] === a && bucket[at + 1] === b) {
-      // An entry stores only the low 32 bits of `Spot.first`. To restore the whole number, take the difference from
-      // `runFirst` as a signed 32-bit integer, and add it to `runFirst`. The difference can be negative, because the
-      // record that holds the ID may begin shortly before the run does.
+      // The entry has only the low 32 bits of the log position `Spot.first`. The full position is close to `runFirst`,
+      // so it equals `runFirst` plus the 32-bit difference between the two. The difference is signed, because
+      // `Spot.first` is where the ID's record begins, which may be shortly before `runFirst`.
       const distance = ((bucket[at + 2] as number) - (runFirst % 2 ** 32)) | 0;
       spots.push({ first: runFirst + distance, offset: bucket[at + 3] as number });
     }

@@ -15,8 +15,8 @@ export interface SeatOptions extends DurableOptions {
   /** Opens the files of the seat's journal. Resolves to null if the browser does not support them. */
   readonly openFiles?: (seat: string) => Promise<JournalFiles | null>;
   /**
-   * Called if the browser closes the database, or another tab claims it. From then on, every read and write of the
-   * database rejects with the StorageError `lost`.
+   * Called if the browser closes the database, or if another tab asks to delete it. From then on, every read and write
+   * rejects with a StorageError whose code is `lost`.
    */
   readonly onLost?: (why: string) => void;
 }

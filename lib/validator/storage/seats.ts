@@ -1,7 +1,9 @@
 /**
- * The seats that are stored in this browser. Each seat has its own database, named after the schema, the room and the
- * signing key. One database transaction creates a seat's database tables, key and initial metadata records (P17).
- * Because the name contains the schema, a new schema means a new database, so none is upgraded while a tab uses it.
+ * Creates, opens and deletes the seats that are stored in this browser. A stored seat is one IndexedDB database with a
+ * node's key, votes and chain. One database transaction creates its database tables, key and initial metadata (P17).
+ *
+ * The database's name consists of the schema version, the room code and the public signing key. A new schema therefore
+ * gets a new database, and no database is ever upgraded while another tab uses it.
  */
 
 import { deleteDB, type IDBPDatabase } from "idb";
@@ -87,9 +89,9 @@ export function readSeatName(name: string): SeatName | null {
 }
 
 /**
- * P32: retires a seat that has passed to another validator. Replaces its signing key with a random key, and turns its
- * store into an observer's store. The VRF secret stays, because the stored index of transaction IDs uses that secret to
- * hash the IDs (runs.ts).
+ * P32: turns a validator's store into an observer's store, after the validator has handed its seat to a successor. The
+ * signing key is replaced with a random key. The VRF secret is kept, because it is also the hash key of the store's
+ * index of transaction IDs (runs.ts).
  */
 export async function retireSeat(name: string): Promise<void> {
   const { database } = await connect(name, {}, (_, upgrade) => upgrade.abort());

@@ -1,7 +1,8 @@
 /**
- * P22: stores the validator set changes ("steps") that a node skipped when it jumped ahead to a recent final block, its
- * anchor. For each step, the node has only the header and the certificate of the block that made the change. Another
- * joining node or a light client needs nothing more (P30).
+ * P22: a joining node may jump ahead to a recent final block (an anchor), and never download the earlier blocks. This
+ * file stores the validator set changes ("steps") in those earlier blocks. For each change, the node stores only the
+ * block's header and certificate. That is enough to prove the change to another joining node or to a light client
+ * (P30).
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { SeatStep } from "@/lib/protocol/chain/proof";

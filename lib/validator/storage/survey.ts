@@ -1,6 +1,7 @@
 /**
- * Describes a stored seat: its role, its table, its key's rights and the size of its database. These reads take no lock
- * and write nothing, so they are safe while the seat's validator is running.
+ * Inspects a node's database in this browser (a stored seat). Reports the node's role, its network (table), the rights
+ * of its key, and the size of the database. These reads take no lock and write nothing, so they are safe while the node
+ * is running.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
@@ -20,11 +21,13 @@ export interface SeatSurvey extends Pick<Identity, "purpose" | "createdAtMs"> {
   /** The table's name and network ID, or null until the store has the genesis. */
   readonly table: { readonly name: string; readonly networkId: string } | null;
   /**
-   * What the stored signing key is entitled to. This cannot be derived from `Identity.purpose`, because a tab creates
-   * the key, and fixes its purpose, before the tab knows whether a seat is free.
-   * - `seat`: the key has or had a seat, or the store cannot rule that out.
-   * - `lobby`: the key has acknowledged no genesis, so it has no seat at a table that has started (P25).
+   * The rights of the stored signing key:
+   * - `seat`: the key is or was in the validator set, or the stored data cannot rule that out.
+   * - `lobby`: the key has acknowledged no genesis, so it cannot be a validator of a table that has started (P25).
    * - `access`: the table lists the key as a reader or submitter (P42).
+   * - `nothing`: the key has no rights.
+   *
+   * `Identity.purpose` cannot answer this, because a tab sets the purpose before it knows whether it will get a seat.
    */
   readonly holds: "seat" | "lobby" | "access" | "nothing";
 }
@@ -48,10 +51,11 @@ export const surveySeat = ({ name, signingKey }: SeatName, journal: JournalConte
 const NO_PROMISE = -1;
 
 /**
- * Determines what rights the key has ({@link SeatSurvey.holds}). A submitted transaction may give the key a seat, and
- * may so far be only in the journal (the write-ahead log). Submissions are therefore read from both the database and
- * the journal. The other records that matter never go through the journal: the genesis, the validator sets, and the
- * latest genesis attempt that the validator has acknowledged.
+ * Determines what rights the key has ({@link SeatSurvey.holds}). The genesis, the validator sets and the acknowledged
+ * genesis attempt are read from the database, because they never go through the journal (the write-ahead log).
+ *
+ * Pending transactions matter too, because one of them may add the key to the validator set. They are read from both
+ * the database and the journal, since the newest ones may not have reached the database yet.
  */
 async function holdingOf(
   key: PublicKey,
@@ -87,8 +91,9 @@ async function submissionsIn(engine: Engine, journal: JournalContents): Promise<
 }
 
 /**
- * P31: whether this pool record may hold a validator set change that gives the key a seat. A newcomer stores that
- * change before sending it, and the change can become final after the newcomer's tab has closed.
+ * P31: true if this record of pending transactions is damaged, or holds a transaction that adds `signingKey` to the
+ * validator set. A node that asks for a seat stores that transaction before sending it. The transaction can still
+ * become final after the node's tab has closed, so the key may have a seat that the stored chain does not show.
  */
 function maySeat(signingKey: PublicKey, { key, value }: Entry): boolean {
   const entries = open("pool", key, poolRecord, value);

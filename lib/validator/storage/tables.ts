@@ -42,7 +42,10 @@ export interface MemoryTables {
   promisedNetwork: NetworkId | null;
   signedGenesis: SignedGenesis | null;
   readonly slots: Map<string, SlotMessage>;
-  /** The keys of the damaged slots. A slot records what this validator signed for one height, round and kind. */
+  /**
+   * The keys of the slots that `damageSlot` has made unreadable. A slot is the record of what this validator signed for
+   * one height, round and kind of vote.
+   */
   readonly damaged: Set<string>;
   readonly certificates: Map<string, Certificate>;
   readonly candidates: Map<string, Candidate>;
@@ -201,8 +204,8 @@ export function fillIn(tables: MemoryTables, blocks: readonly FinalBlock[], whol
     const { height, logSize } = block.header;
     if (height < tables.kept.height) continue;
     tables.blocks[height - 1] = block;
-    // Correct the heights of the block's transactions. Until the block arrived, they were as a peer reported them, and
-    // unverified.
+    // Correct the block height that is stored with each of the block's transaction IDs. The IDs were downloaded before
+    // the block, with heights that a peer reported and that could not be verified then.
     for (const [i, id] of block.txIds.entries()) {
       const index = logSize - block.txIds.length + i;
       if (tables.places.get(id)?.index === index) tables.places.set(id, { height, index });
@@ -220,8 +223,8 @@ export function restoreIn(tables: MemoryTables, block: FinalBlock): void {
 const changesSet = ({ sets }: MemoryTables, height: Height): boolean => sets.some(({ from }) => from === height + 1);
 
 /**
- * Drops the history before `kept`, the new start of the stored history. If the node jumps ahead to a recent final block
- * (an anchor), that start may lie beyond the tip.
+ * Drops the history before `kept`, which becomes the start of the stored history. `kept` may lie above the current tip,
+ * if the node is jumping ahead to a recent final block (an anchor).
  */
 function keepFrom(tables: MemoryTables, kept: Kept): void {
   const { blocks, ids, heights, places, tiles } = tables;

@@ -1,12 +1,14 @@
 /**
  * The fast path for storing votes. One database transaction commits the votes, the records that they depend on, and any
- * new submissions. The commit's latency matters, because a vote is sent only afterwards, and the other validators' next
- * votes wait for that vote.
+ * newly submitted transactions. Latency matters here, because a validator sends a vote only after storing it.
  *
- * The full commit (durable.ts) first reads the records that another tab may have changed. The fast path avoids that
- * extra round trip, because a vote depends on only two such records: its slot (the record of what this validator signed
- * for that height, round and kind of vote) and the vote floor. The slot is filled with an insert that fails if the
- * record exists, and the floor is read in the same round trip as the write.
+ * The general path, the "full commit" in durable.ts, takes two round trips to the database. It first reads the records
+ * that another tab may have changed, and then writes. The fast path takes one, because a vote depends on only two of
+ * those records:
+ * - The vote's slot, which records what this validator signed for that height, round and kind of vote. The fast path
+ *   writes the slot with an insert that fails if the record already exists.
+ * - The vote floor, the lowest height at which the validator may sign. The fast path reads the floor in the same round
+ *   trip as the write.
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { WriteBatch, WriteResult } from "@/lib/validator/records/writes";

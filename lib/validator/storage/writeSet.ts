@@ -1,6 +1,7 @@
 /**
- * The write set of a database transaction. apply.ts applies batches to the write set, which collects the changes for
- * the engine. A group of batches therefore costs one round trip of reads (readSet.ts) and one commit.
+ * The write set collects the changes of one database transaction in memory. apply.ts applies each write batch to the
+ * write set, and the collected changes are then committed together. Several batches therefore cost only one round trip
+ * of reads (readSet.ts) and one commit.
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
@@ -59,11 +60,17 @@ export interface WriteSet {
   /** All changes except those to the pool. */
   readonly changes: readonly Change[];
   readonly pool: PoolWrites;
-  /** The new records of IDs, by their first log position. */
+  /**
+   * The transaction IDs that this write adds to the log. Each item is one database record: `part` holds the IDs, and
+   * `first` is the log position of the first ID.
+   */
   readonly logged: readonly { readonly first: number; readonly part: LogPart }[];
-  /** For each anchor block that the batches adopt, the height and log position at which the stored history restarts. */
+  /**
+   * Where the stored history restarts if the node jumps ahead to a recent final block (an anchor). The list has one
+   * item per jump, and is usually empty.
+   */
   readonly anchors: readonly Kept[];
-  /** The `pruneBefore` heights of the batches. Pruning starts after the database transaction has committed. */
+  /** The heights below which the batches ask to prune history. Pruning starts after the database transaction has committed. */
   readonly prunes: readonly Height[];
 }
 
@@ -114,8 +121,9 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
     promisedAttempt: reads.promisedAttempt,
     signedGenesis: reads.signedGenesis,
     tip,
-    // If the vote floor's record is damaged, every slot (the record of one vote) counts as damaged. Raising the floor
-    // deletes the votes below it, so while the floor is unknown, any empty slot may once have held a vote.
+    // If the stored vote floor is damaged, report every vote record (slot) as damaged, so that no vote is accepted. The
+    // floor is the lowest height at which the validator may sign, and the slots below it have been deleted. Without the
+    // floor, an empty slot therefore does not prove that the validator has not voted.
     slot: (slot: Slot) => (hasFloor ? writes.slots.get(slotKey(slot)) : "damaged"),
     fillSlot(message) {
       const key = slotKey(slotOf(message));
@@ -140,8 +148,8 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
       changes.push(remove("slots", between(from, height)));
     },
     markForgot(forgot) {
-      // Put the repairs of damaged records before all other changes. Otherwise a repair could overwrite a value that an
-      // earlier batch of this database transaction has written to the same record.
+      // `reads.mends` are changes that repair damaged records. Put them first in the list, so that they cannot
+      // overwrite a new value that this database transaction has already written to the same record.
       if (forgot) changes.unshift(...reads.mends);
       // The flag `forgot` counts as set whenever its record exists, so the record is deleted to clear the flag.
       changes.push(forgot ? put("marks", "forgot", flagRecord, true) : remove("marks", only("forgot")));

@@ -38,9 +38,11 @@ export async function openBrowserFiles(seat: string): Promise<JournalFiles | nul
 }
 
 /**
- * True if the browser cannot open journal files at all. Outside Apple's systems, WebKit can expose
- * `createSyncAccessHandle` without implementing it (`IPC::SharedFileHandle::create`). The test uses a new file, because
- * a file that has failed to open once gives a misleading error: WebKitGTK 2.50 reports it as already open.
+ * True if the browser cannot open journal files at all. On systems other than Apple's, WebKit may offer the method
+ * `createSyncAccessHandle` without implementing it (see `IPC::SharedFileHandle::create` in WebKit).
+ *
+ * To find out, this function tries to open a new, temporary file. Trying a journal file again would give a misleading
+ * error: after a file has failed to open once, WebKitGTK 2.50 reports that file as already open.
  */
 async function opensNoFile(folder: FileSystemDirectoryHandle): Promise<boolean> {
   const name = `probe-${crypto.randomUUID()}`;
@@ -61,7 +63,7 @@ export async function removeWhenFree(folder: FileSystemDirectoryHandle, name: st
   });
 }
 
-/** The inverse of {@link namesOf}. */
+/** Given the name of a journal file, returns the name of its seat. This is the inverse of {@link namesOf}. */
 export const seatOfFile = (file: string): string => file.replace(/-[01]$/, "").replaceAll("-", "/");
 
 /** Returns the names of a seat's two files. A seat's name contains slashes, which a file name must not. */

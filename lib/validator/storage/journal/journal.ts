@@ -1,11 +1,11 @@
 /**
- * The journal, a write-ahead log that makes changes durable before the database has them. A record is written in place
- * and flushed. That takes a third of the time of the smallest durable IndexedDB transaction, and involves no other
- * process.
+ * The journal is a write-ahead log that makes changes durable before they reach the database. Each write adds a record
+ * to a file, and flushes the file. That takes a third of the time of the smallest durable IndexedDB transaction, and
+ * involves no other process.
  *
- * The journal has two files, and record numbers continue from one file to the other. Records are appended to one file
- * until the database has everything in the other file, which is then overwritten from its beginning. Leftover old
- * records stay after the new records, and have lower numbers.
+ * The journal alternates between two files, with one sequence of record numbers for both. It appends to one file until
+ * all records of the other file have reached the database. It then switches, and overwrites the other file from the
+ * beginning. A file is never truncated, so its new records may be followed by old records with lower numbers.
  *
  * A record consists of the length of its changes (32 bits), its number (64 bits), a CRC-32 of these two, the changes,
  * and a CRC-32 of all of the above. The next record begins at a multiple of 64 bytes.
@@ -65,9 +65,9 @@ export interface Journal {
   /** Appends a record, which is durable when the call returns. @throws StorageError `quota`, `failed` */
   append(changes: readonly Change[]): void;
   /**
-   * Switches to the other file, so that the next records overwrite it from its beginning. The database must already
-   * have every record in that other file. This holds if the database has caught up with the journal at least once since
-   * the last `turn`.
+   * Switches to the journal's other file. The next records overwrite that file from its beginning, so all of its old
+   * records must already be in the database. To be sure of that, call `turn` only after writing the journal's pending
+   * changes to the database.
    */
   turn(): void;
   /** The number of bytes appended to the current file, that is, since `turn` last switched files. */
@@ -76,10 +76,11 @@ export interface Journal {
 }
 
 /**
- * Returns a journal whose first new record follows the record `newest`. The database must already have the changes of
- * `newest` and of all earlier records.
- * @param secret the initial value of the checksums. Peers and clients choose some of the bytes inside a record. Without
- *   the secret, an attacker could craft those bytes so that recovery takes them for a record of their own.
+ * Opens the journal for appending. New records are numbered from `newest.number + 1`. The database must already have
+ * the changes of all records up to and including `newest`.
+ * @param secret the seed of the records' checksums. It prevents forged records. A record contains bytes that peers and
+ *   clients choose, such as transactions. An attacker who could compute the checksums could embed a fake record in
+ *   those bytes, and recovery might replay it.
  */
 export function continueJournal(
   files: JournalFiles,
@@ -87,8 +88,8 @@ export function continueJournal(
   newest: Pick<JournalRecord, "number" | "file">,
 ): Journal {
   let last = newest.number;
-  // Start writing in the file that does not hold the record `newest`, so that this record is not overwritten yet.
-  // Recovery detects lost records by gaps in the record numbers, so at least one record must survive to count from.
+  // Start writing in the file that does not hold the newest record, so that the newest record is not overwritten. If a
+  // crash left no readable record at all, recovery would have to assume that records were lost.
   let current = 1 - newest.file;
   let at = 0;
   return {
@@ -136,9 +137,9 @@ function readFile(file: Readable, index: number, secret: number, after: number):
 
 function readRecord(bytes: Bytes, secret: number) {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  // Verify the header's checksum before using the length in the header. After a damaged record, the search for the next
-  // record also tries offsets inside records, where a client may have planted fake headers. Without this check, each
-  // fake header could name a huge length, and force a checksum computation over that many bytes.
+  // Verify the header's checksum before trusting the length in the header, because the header may be fake. After a
+  // damaged record, the reader searches for the next record at every 64th byte, including bytes that a client chose.
+  // Without this check, each fake header could claim a huge length, and make the reader checksum that many bytes.
   if (view.getUint32(HEADER_SUM_AT) !== crc32(bytes.subarray(0, HEADER_SUM_AT), secret)) return undefined;
   const end = HEADER_BYTES + view.getUint32(0);
   if (end + SUM_BYTES > bytes.length || view.getUint32(end) !== crc32(bytes.subarray(0, end), secret)) return undefined;

@@ -24,8 +24,9 @@ import { createPatch, type Patch } from "./patch";
 /** How long changes accumulate before they are moved to the database. */
 const MOVE_AFTER_MS = 2_000;
 /**
- * While the journal is busy, moving its changes to the database is postponed for up to this many periods of
- * `MOVE_AFTER_MS`. This saves work, because each move costs a durable database transaction.
+ * Changes wait in the journal for `MOVE_AFTER_MS` before they are written to the database. If many new records arrive
+ * during the wait (`BUSY_RECORDS`), the wait is repeated. This constant is the maximum number of waits in a row.
+ * Waiting saves work, because one durable database transaction then covers more changes.
  */
 const BUSY_WAITS = 4;
 /**
@@ -50,15 +51,18 @@ export interface Closable extends Engine {
 interface State {
   readonly database: Engine;
   readonly journal: Journal;
-  /** The database's record of the journal's state (mark.ts), as currently stored. */
+  /** A copy of the journal mark, the database record that says how far the database has caught up with the journal. */
   mark: JournalMark;
   /**
-   * True if new changes may be appended to the journal, which puts the journal ahead of the database. This field is
-   * true only while the stored flag `mark.ahead` is set. It turns true after the write that sets the flag has finished,
-   * and turns false as soon as the write that clears the flag is queued.
+   * True if new changes may be appended to the journal. Before any change is appended, the database must have the flag
+   * `mark.ahead` stored, which tells recovery to replay the journal. This field therefore turns true only after that
+   * flag is stored, and turns false before the flag is cleared.
    */
   isAhead: boolean;
-  /** A cache of the database's records that votes depend on. It excludes the changes that are only in the journal. */
+  /**
+   * A cache of the database records that voting needs, such as earlier votes and certificates. The cache mirrors only
+   * the database. Changes that are still only in the journal are in `moving` and `fresh`.
+   */
   readonly known: Patch;
   /** The changes that are being moved to the database. */
   moving: Patch | null;
@@ -172,7 +176,10 @@ const readerOf = (database: Engine): Reader => ({
   lastKey: (table, range) => database.read([table], (reader) => reader.lastKey(table, range)),
 });
 
-/** Records in the database that the journal may from now on hold changes that the database lacks (`mark.ahead`). */
+/**
+ * Sets the flag `mark.ahead` in the database. The flag tells recovery that the journal may hold newer changes than the
+ * database, and must be replayed.
+ */
 const goAhead = (state: State): Promise<void> =>
   state.inTurn(async () => {
     if (state.isAhead) return;
@@ -189,8 +196,9 @@ const goAhead = (state: State): Promise<void> =>
  */
 async function settleOrRest(state: State): Promise<void> {
   if (!state.fresh.isEmpty() || state.moving !== null || !state.isAhead) return settle(state);
-  // Clear `isAhead` first, and the stored `mark.ahead` afterwards. If new changes arrive in between, their write finds
-  // `isAhead` false and calls `goAhead`. That call sets `mark.ahead` again before the changes enter the journal.
+  // Clear the in-memory flag `isAhead` before the stored flag `mark.ahead`. A write that arrives in between then sees
+  // that `isAhead` is false, and stores `mark.ahead` again (`goAhead`) before it appends to the journal. In the
+  // opposite order, changes could enter the journal with `mark.ahead` cleared, and recovery would not replay them.
   state.isAhead = false;
   await state.inTurn(() => give(state, [], { ahead: false }));
 }
@@ -255,7 +263,10 @@ const scopeOf = (changes: readonly Change[]): TableName[] => [
 
 /** The database tables that hold only the consensus data of undecided heights. */
 const WORKING: readonly TableName[] = ["slots", "certificates", "candidates"];
-/** The keys of the metadata records (marks) that change along with votes and blocks. */
+/**
+ * The keys of the two metadata records that go through the journal along with votes. `floor` is the lowest height at
+ * which the validator may sign. `forgot` is a flag that says the store may lack some of the validator's votes.
+ */
 const MARKS: readonly string[] = ["floor", "forgot"];
 
 const isOfVotes = (change: Change): boolean =>
@@ -299,8 +310,9 @@ function createScopes(): InScope {
 interface Recovered {
   readonly journal: Journal;
   /**
-   * The journal's state (mark.ts) after recovery, when the database has all changes. It contains a new checksum secret
-   * that is not stored yet. `goAhead` stores the secret before the journal takes its first change.
+   * The journal's state (mark.ts) after its changes have been replayed into the database. `mark.secret` is a new seed
+   * for the journal's checksums, and so far exists only in memory. `goAhead` stores the seed in the database before the
+   * first change is appended to the journal.
    */
   readonly mark: JournalMark;
 }
@@ -342,9 +354,9 @@ function missingFrom(
   records: readonly JournalRecord[],
 ): { readonly changes: readonly Change[]; readonly forgot: boolean } {
   const changes = records.filter(({ number }) => number > mark.applied).flatMap((record) => record.changes);
-  // If the database no longer matches `mark`, replay only the submitted transactions. A mismatch means that the
-  // validator has run without its journal since these records were written. In that run it knew that votes might be
-  // missing, so it could vote only above every height in the journal (P17). The journal's votes are thus obsolete.
+  // If the database no longer matches `mark`, the validator has in the meantime run without its journal. In that case
+  // replay only the submitted transactions, because the journal's votes are obsolete. During that run, the validator
+  // knew that it might lack votes, so it could resume voting only at heights above all of them (P17).
   if (!isUntouched(told, mark)) return { changes: changes.filter(isSubmission), forgot: told.forgot };
   // A gap in the record numbers means that a record was lost. A number that occurs twice is harmless: version 1.0.0 of
   // this software could leave an empty record behind and then reuse its number.

@@ -1,11 +1,14 @@
 /**
- * The journal mark: the database's record of the state of its journal.
+ * The journal mark is the database record that says how far the database has caught up with the journal (the
+ * write-ahead log).
  *
- * A validator may open the database without the journal, for example in a browser without file access, and may then
- * lack its newest votes. To warn such a validator, the database has the flag `forgot` set for as long as the journal
- * may be ahead of the database. A validator that finds the flag waits until voting is safe, and then clears the flag
- * (P17). Because the flag is set as a precaution, a separate field, `JournalMark.forgot`, records whether votes were
- * really lost.
+ * A validator may open the database without the journal, for example in a browser without file access. It then lacks
+ * any votes that are only in the journal. Two values named `forgot` deal with missing votes (P17):
+ * - The database flag `forgot` is a precaution. It is set whenever the journal may hold newer changes than the
+ *   database. A validator that runs without the journal sees the flag, waits until voting is safe, and then clears the
+ *   flag.
+ * - The field `JournalMark.forgot` is for a validator that has the journal. It says whether votes may be missing even
+ *   after the journal is replayed.
  */
 import { codec, flag, struct, u32, u64 } from "@/lib/protocol/chain/codec";
 import type { Height } from "@/lib/protocol/chain/ids";
@@ -15,7 +18,7 @@ import { readForgot } from "@/lib/validator/storage/readSet";
 import { flagRecord, open, put } from "@/lib/validator/storage/records";
 
 export interface JournalMark {
-  /** The initial value of the journal's checksums. See `continueJournal` in journal.ts. */
+  /** The random seed of the journal's checksums. It keeps clients from forging records (`continueJournal` in journal.ts). */
   readonly secret: number;
   /** A journal record number. The database has the changes of this record and of all earlier records. */
   readonly applied: number;
@@ -52,9 +55,9 @@ export async function readTold(reader: Reader): Promise<Told> {
 }
 
 /**
- * True if the database's tip and its flag `forgot` still match `mark`. They stop matching if a validator opens the
- * database without the journal, and then appends a block or clears the flag to resume voting. Such a validator does not
- * update `mark`.
+ * Returns false if a validator has used the database without the journal since `mark` was stored. Such a validator
+ * never updates `mark`, but it changes the database in two ways that this function detects. It appends blocks, which
+ * moves the tip. And before it votes, it clears `forgot`, the flag that says votes may be missing.
  */
 export const isUntouched = ({ forgot, tip }: Told, mark: JournalMark): boolean =>
   forgot === isSaidForgotten(mark) && tip === mark.tip;
@@ -70,9 +73,9 @@ export function markAfter(mark: JournalMark, changes: readonly Change[]): Journa
 }
 
 /**
- * Returns `changes` plus the writes of two records: `mark` itself, and the flag `forgot`. The flag warns a validator
- * that opens the database without the journal that votes may be missing. So it is set if the journal may hold newer
- * changes (`mark.ahead`) or if votes were really lost (`mark.forgot`), and is removed otherwise.
+ * Returns `changes` plus two more: one stores `mark`, and the other sets or clears the database flag `forgot`. If a
+ * validator opens the database without the journal, that flag warns it that votes may be missing. The flag is set if
+ * the journal may hold newer changes (`mark.ahead`), or if votes may be missing even with the journal (`mark.forgot`).
  */
 export const marked = (changes: readonly Change[], mark: JournalMark): readonly Change[] => [
   ...changes.filter((change) => !isForgot(change)),

@@ -13,7 +13,10 @@ export interface Patch {
   touches(tables: readonly TableName[]): boolean;
   /** Whether any of these changes writes or removes a key that this patch also writes or removes. */
   meets(changes: readonly Change[]): boolean;
-  /** Returns the net changes. For a record that was put and then removed, only the removal remains. */
+  /**
+   * Returns the patch's combined effect as a list of changes. For example, if a record was written and then removed,
+   * the list has only the removal.
+   */
   changes(): readonly Change[];
   /** Returns a reader that sees the patch applied on top of `below`. */
   over(below: Reader): Reader;
@@ -80,8 +83,8 @@ function readerOver(sheets: ReadonlyMap<TableName, Sheet>, below: Reader): Reade
       .sort((a, b) => (a.key < b.key ? -1 : 1));
 
   /**
-   * Reads from `below` the entries that this patch neither replaces nor removes. Stops once it has at least `countMax`
-   * of them.
+   * Reads the entries in `range` from the underlying layer, leaving out those that this patch overwrites or removes.
+   * Stops once it has found at least `countMax` entries.
    */
   async function entriesBelow(
     table: TableName,
