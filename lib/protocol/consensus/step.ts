@@ -6,11 +6,13 @@
  *
  * 1. It starts with `restore` (recovery/restore.ts), from what its store holds.
  * 2. It passes in only messages whose signatures and proofs it has checked (lib/protocol/chain/checks.ts).
- * 3. It carries out the effects in the order given. For `persist` it signs the vote, and stores the vote and the
- *    effect's other data in one database transaction. It then responds with `stored` and the message that the store now
- *    holds for that height, round and kind of vote (the slot). The core sends a vote only after that response (P16).
- * 4. It responds to `prove`, `build`, `checkBlock`, `decide` and `raiseFloor` with `proved`, `built`, `blockChecked`,
- *    `decided` and `floorRaised`. A response may be late, and after a crash it may never come.
+ * 3. It carries out the effects in the order given. For a `persist` effect, it signs the vote, and stores the vote and
+ *    the effect's other data in one database transaction. It then responds with a `stored` input. That input carries
+ *    the vote that the store now holds for this height, round and kind of vote. The core sends a vote to its peers only
+ *    after that response (P16).
+ * 4. It responds to five other effects with an input: `prove` with `proved`, `build` with `built`, `checkBlock` with
+ *    `blockChecked`, `decide` with `decided`, and `raiseFloor` with `floorRaised`. A response may be late, and after a
+ *    crash it may never come.
  * 5. It passes every scheduled timer back in after its delay, and reports how late the timer fired. It need not cancel
  *    timers, because the core ignores the timers of rounds that it has left (P14).
  *
@@ -48,8 +50,9 @@ export function step(state: State, input: Input, now: Instant, table: ChainConfi
   if (state.mode.type === "stopped") return { state, effects: [] };
   const context = beginStep(state, now, table);
   apply(context, input);
-  // Skip the voting rules (`settle`) if a message has changed nothing that they depend on, because they already ran to
-  // completion in the previous step. Most messages are of that kind: votes that do not yet complete a quorum.
+  // The previous step ran the voting rules (`settle`) until none applied. So after a message, the rules need to run
+  // again only if the message has changed state that they read. Most messages change no such state, because they
+  // are votes that do not yet complete a quorum.
   if (input.type !== "message" || context.isDecisive) settle(context);
   return { state: context.state, effects: context.effects };
 }
@@ -93,7 +96,7 @@ function apply(context: StepContext, input: Input): void {
         answeredAtMs: { behind: [], level: [] },
       });
       editState(context).peers = peers;
-      postponeIdle(context, context.state.current.height); // P14: a new connection counts as activity.
+      postponeIdle(context, context.state.current.height); // P14: a new connection postpones idle mode.
       return sendStatus(context, input.peer); // P13
     }
     case "near":

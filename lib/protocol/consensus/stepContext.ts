@@ -1,8 +1,10 @@
 /**
- * The working data of one `step`: the state, the effects so far, and the time. To change a part of the state, a rule
- * asks for an editable copy and assigns to it: `editHeight(context).decision = …`. A step copies the state, the
- * height's state and the map of rounds at most once, and copies every other part on each edit. No copy is mutated after
- * the step returns, so `step` is pure to its callers.
+ * The working data of one call of `step` (step.ts): the consensus state, the effects so far, and the time.
+ *
+ * `step` must not mutate the state that its caller passed in. To change a part of the state, a rule therefore asks for
+ * an editable copy of that part and assigns to the copy: `editHeight(context).decision = …`. The top-level state, the
+ * current height's state and its map of rounds are copied on their first edit, and later edits in the same step reuse
+ * the copy. Every other part is copied on each edit. No copy is mutated after the step returns.
  */
 import type { PeerId } from "@/lib/base/peer";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
@@ -29,7 +31,7 @@ export interface StepContext {
   stateCopy: Draft<State> | null;
   heightCopy: Draft<HeightState> | null;
   roundsCopy: Map<Round, RoundState> | null;
-  /** True if the step has changed anything that a rule depends on (rules.ts). */
+  /** True if this step has changed state that the voting rules (rules.ts) read, so that they must run again. */
   isDecisive: boolean;
 }
 
@@ -88,14 +90,18 @@ export function editOwnRound(context: StepContext, round: Round): Draft<OwnRound
   return mine;
 }
 
-/** Records when a vote was last counted. Only a timer reads this time, so the rules need not run. */
+/**
+ * Records the time at which the latest vote was counted. The voting rules do not read this time, so this function does
+ * not set `isDecisive`, the flag that makes them run again.
+ */
 export function noteLastVoteTime(context: StepContext): void {
   copiedHeight(context).heardMs = context.now.monotonicMs;
 }
 
 /**
- * Returns an editable copy of a round, for adding attestations or finality votes. No rule depends on these votes until
- * they form a certificate. So unlike `editRound`, this function does not ask `step` to run the rules (`isDecisive`).
+ * Returns an editable copy of a round, for adding attestations (prevotes) or finality votes (precommits). Unlike
+ * `editRound`, this function does not set `isDecisive`, the flag that makes the voting rules run again. The rules react
+ * to these votes only once the votes form a certificate.
  */
 export const editVotes = (context: StepContext, round: Round): Pick<Draft<RoundState>, "attestations" | "finalities"> =>
   copiedRound(context, round);
@@ -132,9 +138,9 @@ function copiedRound(context: StepContext, round: Round): Draft<RoundState> {
   return copy;
 }
 
-// The copy functions list every field instead of using a spread. In Node 20, spreading an object that was itself made
-// by a spread creates a new hidden class each time, and a function that sees many hidden classes is several times
-// slower.
+// For speed, the copy functions below list every field instead of using a spread (`{ ...state }`). Each copy is later
+// copied again, and in Node 20 a spread of a spread gets a new hidden class (V8's record of an object's layout) every
+// time. A function that receives objects of many hidden classes runs several times slower.
 
 const copyOfState = (state: State): Draft<State> => ({
   seat: state.seat,

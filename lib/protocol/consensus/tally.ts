@@ -49,7 +49,8 @@ function tally(context: StepContext, vote: Vote): void {
   if (certificateIn(at, vote.type) === null) certify(context, vote, votes);
 }
 
-// The next two functions use a switch, because reading a property by a computed name takes several times as long.
+// `votesBySeat` and `keepVotes` select the round's field with a switch, because a computed access such as `at[name]`
+// takes several times as long.
 
 function votesBySeat(at: RoundState, type: Vote["type"]): readonly (Vote | null)[] {
   switch (type) {
@@ -90,7 +91,7 @@ function certify(context: StepContext, vote: Vote, votes: readonly (Vote | null)
 export const votesOf = (at: RoundState, type: Vote["type"]): Vote[] =>
   votesBySeat(at, type).filter((vote) => vote !== null);
 
-/** The counted vote of the same seat, height, round and kind, if there is one. */
+/** Returns the vote already counted for the given vote's seat, height, round and kind, or null if there is none. */
 export function countedVote({ current }: State, { type, height, round, seat }: Vote): Vote | null {
   const at = height === current.height ? current.rounds.get(round) : undefined;
   return at === undefined ? null : (votesBySeat(at, type)[seat] ?? null);
@@ -104,8 +105,10 @@ export function recordPeerCertificate(context: StepContext, certificate: Certifi
 }
 
 /**
- * Records a certificate and returns true. Returns false instead if the round already has a certificate of this kind, if
- * the certificate belongs to a branch of the chain that a revival (P43) has abandoned, or if it proves a fork.
+ * Records a certificate and returns true. Returns false, without recording it, in three cases:
+ * - The round already has a certificate of this kind.
+ * - A revival (the restart of a stuck chain, P43) has abandoned the certificate's branch of the chain.
+ * - The certificate proves a fork.
  */
 function recordCertificate(context: StepContext, certificate: Certificate): boolean {
   const { current } = context.state;
@@ -136,8 +139,9 @@ function setCertificate(round: Draft<RoundState>, certificate: Certificate): voi
 }
 
 /**
- * P18: passes evidence of equivocation to the runtime, which stores and forwards it. The evidence may be from an
- * earlier height, and only the runtime knows which validator had the seat then.
+ * P18: passes evidence of equivocation to the runtime (the code that drives the consensus core), which stores and
+ * forwards it. The runtime also identifies the offender: the evidence may be from an earlier height, and the core does
+ * not know which validator held the seat at that height.
  */
 export const accuse = (context: StepContext, evidence: Evidence): void => emit(context, { type: "evidence", evidence });
 
@@ -154,7 +158,10 @@ function conflictOf(at: RoundState, vote: Vote): SlotMessage | null {
   return null;
 }
 
-/** P23: buffers a vote whose round is too far ahead. The buffer holds only the highest round per seat and kind. */
+/**
+ * P23: buffers a vote whose round is too far ahead to be counted yet. For each seat and kind of vote, the buffer keeps
+ * only the vote with the highest round.
+ */
 function putAside(context: StepContext, vote: Vote): void {
   const { far } = context.state.current;
   const key = `${vote.seat}/${vote.type}`;

@@ -19,9 +19,9 @@ export interface Curve<P = unknown> {
   encode(points: readonly P[]): Bytes;
   isSmallOrder(point: P): boolean;
   clearCofactor(point: P): P;
-  /** k·P in constant time, for a secret k above 0. */
+  /** Computes k·P in constant time, so the scalar k may be secret. It must be above 0. */
   multiply(k: bigint, P: P): P;
-  /** s·P − c·Q in variable time, for public scalars of 32 bytes, little-endian. */
+  /** Computes s·P − c·Q in variable time, so the scalars s and c must be public. Each is 32 little-endian bytes. */
   difference(s: Uint8Array, P: P, c: Uint8Array, Q: P): P;
   sha512(bytes: Uint8Array): Bytes;
 }

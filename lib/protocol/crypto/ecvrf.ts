@@ -1,9 +1,11 @@
 /**
- * The verifiable random function ECVRF-EDWARDS25519-SHA512-TAI of RFC 9381, which selects the proposer (P3, P6). Only
- * the holder of the secret key can compute the output. The output is unique, and anyone can verify it. Names follow the
- * RFC; `validate_key` is always on. Proving uses constant-time multiplication; verifying handles only public values and
- * uses the faster variable-time one. The noble library does the arithmetic, unless the caller passes a faster
- * implementation (curve.ts).
+ * The verifiable random function (VRF) that selects the proposer (P3, P6): ECVRF-EDWARDS25519-SHA512-TAI of RFC 9381.
+ * Only the holder of the secret key can compute the output. Each key and input have exactly one output, which anyone
+ * can verify.
+ *
+ * Variables are named as in the RFC, and the RFC's `validate_key` option is always on. Proving uses constant-time
+ * multiplication. Verifying handles only public values, so it uses the faster variable-time multiplication. The noble
+ * library does the arithmetic, unless the caller passes a faster implementation (curve.ts).
  */
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { bytesToNumberLE, numberToBytesBE } from "@noble/curves/utils.js";
@@ -39,8 +41,8 @@ export const vrfKeygen = (): Bytes => ed25519.utils.randomSecretKey();
 /** Derives the secret scalar x and the public key Y = x·B from a 32-byte secret key. RFC 9381 §5.1 step 1. */
 export function vrfKey(secretKey: Uint8Array): VrfKey {
   assert(secretKey.length === VRF_SECRET_KEY_BYTES, "a VRF secret key has 32 bytes");
-  // RFC 8032 §5.1.5 defines x as the clamped first half of the key's SHA-512 hash. Despite its name,
-  // `toMontgomerySecret` returns exactly that value.
+  // RFC 8032 §5.1.5 defines x as the first half of the key's SHA-512 hash, clamped (five bits are set to fixed values).
+  // `toMontgomerySecret` is meant for X25519 keys, but returns exactly that value.
   const x = Point.Fn.create(bytesToNumberLE(ed25519.utils.toMontgomerySecret(secretKey)));
   return {
     publicKey: publicKeyOf(secretKey),
@@ -99,9 +101,9 @@ export function vrfProofToHash(proof: Uint8Array, curve: Curve = NOBLE_CURVE): R
 const C_BYTES = 16;
 const ORDER = numberToBytesBE(Point.Fn.ORDER, Point.Fn.BYTES);
 
-// The prefixes that keep the VRF's three hashes apart (RFC 9381 §5.4.1.1, §5.4.3 and §5.2). The first byte, 0x03, names
-// the cipher suite (suite_string, §5.5). The second byte names the hash (its "front domain separator"). The input of
-// every hash ends with `BACK`, the "back domain separator".
+// Domain separation for the VRF's three hashes (RFC 9381 §5.4.1.1, §5.4.3 and §5.2). Each hash input starts with two
+// bytes: 0x03, which names the cipher suite (suite_string, §5.5), and a byte that differs for each of the three hashes.
+// The RFC calls that second byte the front domain separator. Each input ends with the back domain separator, `BACK`.
 const ENCODE_TO_CURVE = Uint8Array.of(0x03, 0x01);
 const CHALLENGE = Uint8Array.of(0x03, 0x02);
 const PROOF_TO_HASH = Uint8Array.of(0x03, 0x03);
@@ -126,14 +128,17 @@ function encodeToCurve<P>(curve: Curve<P>, salt: Uint8Array, alpha: Uint8Array):
   assert(false, "256 tries meet a curve point; that they do not has probability 2^-256");
 }
 
-/** RFC 9381 §5.4.2.2: derives the nonce k, which is secret and differs for every H. */
+/**
+ * Derives the proof's secret nonce k from the key's `noncePrefix` and from `hString`, the encoded curve point to which
+ * the VRF input hashes (RFC 9381 §5.4.2.2). Each input therefore gets a different nonce.
+ */
 function generateNonce(curve: Curve, noncePrefix: Uint8Array, hString: Uint8Array): bigint {
   return Point.Fn.create(bytesToNumberLE(curve.sha512(concatBytes(noncePrefix, hString))));
 }
 
 /**
- * RFC 9381 §5.4.3 up to step 7: the challenge, as 16 bytes.
- * @param strings the encodings of Y, H, Γ, U and V
+ * Computes the proof's challenge c: a hash of five curve points, cut to 16 bytes (RFC 9381 §5.4.3, up to step 7).
+ * @param strings the encodings of the points that the RFC calls Y, H, Γ, U and V
  */
 function generateChallenge(curve: Curve, ...strings: readonly Uint8Array[]): Bytes {
   return curve.sha512(concatBytes(CHALLENGE, ...strings, BACK)).slice(0, C_BYTES);

@@ -1,8 +1,8 @@
 /**
  * Defines when an Ed25519 signature is valid. Implementations of RFC 8032 disagree on malformed keys and signatures,
- * and correct validators that disagree about a signature could fork. So the rule is ZIP-215, which is exact: points may
- * be encoded non-canonically, S must be below the group order, and the equation is cofactored. verifier.ts computes the
- * same result faster, and signer.ts creates signatures.
+ * and validators that disagree about a signature could fork. This project therefore follows ZIP-215, which decides
+ * every case: points may be encoded non-canonically, the scalar S must be below the group order, and verification uses
+ * the cofactored equation. verifier.ts computes the same result faster, and signer.ts creates signatures.
  */
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { nodeBuffer, nodeCrypto } from "@/lib/base/builtins";
@@ -32,8 +32,8 @@ export function isAcceptableKey(publicKey: Uint8Array): boolean {
 }
 
 /**
- * Caches the results of {@link isAcceptableKey}. The same keys arrive again with every presence (a peer's announcement
- * of itself) and every copy of a genesis, and decoding a key requires a costly square root.
+ * Caches the results of {@link isAcceptableKey}, because decoding a key requires a costly square root. The same keys
+ * are checked many times: they arrive in every copy of a genesis, and whenever a peer announces itself.
  */
 const judged = new Map<string, boolean>();
 /**
@@ -42,8 +42,8 @@ const judged = new Map<string, boolean>();
 const JUDGED_KEYS_MAX = 256;
 
 /**
- * Derives the public key from a 32-byte secret key (RFC 8032 §5.1.5). In Node.js, OpenSSL does the derivation, so that
- * the noble library need not precompute the lookup table that it builds on first use.
+ * Derives the public key from a 32-byte secret key (RFC 8032 §5.1.5). In Node.js this function uses OpenSSL, because
+ * the first call to the noble library is slow: it precomputes a lookup table.
  */
 export function publicKeyOf(secretKey: Uint8Array): Bytes {
   if (nodeCrypto === undefined || nodeBuffer === undefined || secretKey.length !== SECRET_KEY_BYTES)

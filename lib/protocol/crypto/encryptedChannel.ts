@@ -20,8 +20,8 @@ const BASE_POINT = new Uint8Array(X25519_BYTES).fill(9, 0, 1);
 export const AUTH_TAG_BYTES = 16;
 
 /**
- * One end's half of the key exchange. Use it for only one channel, because a second channel would reuse the same keys
- * and message numbers.
+ * One end's state in the X25519 key exchange that sets up a channel. Create a new `ChannelHalf` for each channel.
+ * Otherwise two channels could have the same keys and nonces, which would break the encryption.
  */
 export interface ChannelHalf {
   /** This end's X25519 public key, 32 bytes. The other end passes it to its own `join`. */

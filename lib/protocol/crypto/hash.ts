@@ -1,6 +1,6 @@
 /**
- * SHA-256, plain and domain-separated. All ids of the protocol (network, block, transaction) and the seeds are tagged
- * hashes, so that the same bytes hash differently for different purposes.
+ * SHA-256, plain and tagged. A tagged hash prefixes its input with a string that names the purpose, so that the same
+ * bytes hash differently for different purposes. Network, block and transaction IDs and the seeds are tagged hashes.
  */
 import { sha256 as nobleSha256 } from "@noble/hashes/sha2.js";
 import { assert } from "@/lib/base/assert";
@@ -22,7 +22,7 @@ export function hashWith(faster: (bytes: Uint8Array) => Bytes): void {
 /** SHA-256 (FIPS 180-4): 32 bytes. */
 export function sha256(bytes: Uint8Array): Bytes {
   if (nodeCrypto?.hash === undefined) return portable(bytes);
-  // The digest is requested as a string, which is much cheaper to allocate than a Buffer with its own memory.
+  // Ask Node.js for the digest as a string, and copy the bytes out. Allocating a Buffer would cost much more.
   const text = nodeCrypto.hash("sha256", bytes, "latin1");
   const digest = new Uint8Array(HASH_BYTES);
   for (let i = 0; i < HASH_BYTES; i++) digest[i] = text.charCodeAt(i);
@@ -30,9 +30,9 @@ export function sha256(bytes: Uint8Array): Bytes {
 }
 
 /**
- * SHA-256(ASCII(tag) ‖ parts…): 32 bytes. The parts are concatenated without delimiters. The input is still
- * unambiguous, because each purpose has its own tag, its parts have fixed or self-describing lengths, and no tag is a
- * prefix of another.
+ * Returns the 32-byte SHA-256 of the ASCII tag followed by the parts, without delimiters. Two rules keep the input
+ * unambiguous: each purpose has its own tag, which is not a prefix of any other tag; and each part has a fixed length
+ * or encodes its own length.
  */
 export function taggedHash(tag: string, ...parts: readonly Uint8Array[]): Bytes {
   return sha256(concatBytes(ascii(tag), ...parts));

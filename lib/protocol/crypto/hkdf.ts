@@ -1,7 +1,9 @@
 /**
- * HKDF with SHA-256 (RFC 5869), for outputs of one block. HMAC is implemented here for speed: encrypting a sealed
- * transaction takes eight HMACs per validator, and the noble library's HMAC objects cost three times as much as the two
- * hashes that an HMAC needs. A test compares this HMAC with noble's.
+ * HKDF with SHA-256 (RFC 5869), for outputs of at most 32 bytes.
+ *
+ * This file has its own HMAC, because the noble library's is slow: its HMAC objects cost three times as much as the two
+ * hashes that an HMAC needs. The speed matters, because encrypting a sealed transaction takes eight HMACs per
+ * validator. A test compares this HMAC with noble's.
  */
 import { assert } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
@@ -13,7 +15,10 @@ export type Hmac = (key: Bytes, parts: readonly Bytes[]) => Bytes;
 /** HKDF-Extract (RFC 5869 §2.2): derives a 32-byte pseudorandom key from the input key material `ikm`. */
 export const extract = (salt: Bytes, ikm: readonly Bytes[], hmac: Hmac = plainHmac): Bytes => hmac(salt, ikm);
 
-/** HKDF-Expand (RFC 5869 §2.3): derives up to 32 bytes from the key `prk`. One HMAC block, T(1), is enough for that. */
+/**
+ * HKDF-Expand (RFC 5869 §2.3): derives up to 32 bytes from the pseudorandom key `prk`. One HMAC yields 32 bytes, so
+ * only the RFC's first output block, T(1), is computed.
+ */
 export function expand(prk: Bytes, info: readonly Bytes[], length: number, hmac: Hmac = plainHmac): Bytes {
   assert(length <= HASH_BYTES, "the output has at most one block");
   const block = hmac(prk, [...info, FIRST_COUNTER]);

@@ -1,7 +1,9 @@
 /**
- * HPKE (RFC 9180) in base mode, for one message per encapsulation (§6.1), with one suite: DHKEM(X25519, HKDF-SHA256),
- * HKDF-SHA256 and ChaCha20-Poly1305. The sender supplies the randomness `ikmE`, as in the RFC's test vectors, so that a
- * reader who learns `ikmE` can repeat the encryption (P39).
+ * Hybrid public-key encryption (HPKE, RFC 9180) in base mode, with a new ephemeral key for each message (§6.1). The
+ * only cipher suite is DHKEM(X25519, HKDF-SHA256), HKDF-SHA256 and ChaCha20-Poly1305.
+ *
+ * Encryption is deterministic: the caller supplies the randomness `ikmE`, as in the RFC's test vectors. A reader who
+ * later learns `ikmE` can therefore check a ciphertext by repeating the encryption (P39).
  */
 import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
@@ -98,9 +100,9 @@ const labeledExpand = (hmac: Hmac, prk: Bytes, label: Bytes, info: readonly Byte
   expand(prk, [Uint8Array.of(length >> 8, length), label, ...info], length, hmac);
 
 /**
- * These two functions prefix a label with the HPKE version and with algorithm IDs from RFC 9180 §7. `kemLabel` uses
- * only 0x0020, the X25519 key encapsulation (KEM). `suiteLabel` also uses 0x0001 for HKDF-SHA256 and 0x0003 for
- * ChaCha20-Poly1305.
+ * `kemLabel` and `suiteLabel` prefix a label with the HPKE version and with algorithm IDs from RFC 9180 §7. The IDs are
+ * 0x0020 for the X25519 key encapsulation (KEM), 0x0001 for HKDF-SHA256 and 0x0003 for ChaCha20-Poly1305. `kemLabel`
+ * uses only the first ID, and `suiteLabel` uses all three.
  */
 const kemLabel = (name: string): Bytes => ascii(`HPKE-v1KEM\x00\x20${name}`);
 const suiteLabel = (name: string): Bytes => ascii(`HPKE-v1HPKE\x00\x20\x00\x01\x00\x03${name}`);

@@ -1,4 +1,7 @@
-/** A long big-endian integer modulo a small one, without BigInt. It maps a VRF output to a seat (P6). */
+/**
+ * Computes a long big-endian integer modulo a small integer, without BigInt. The proposer election uses this to turn a
+ * VRF output into a seat, a validator's index (P6).
+ */
 import { assert } from "@/lib/base/assert";
 
 /** The largest modulus n for `modBytes`. Its intermediate values are below 256 · n, so they stay safe integers. */

@@ -10,8 +10,8 @@ import { unlessZero, type X25519, X25519_BYTES } from "./x25519";
 const PKCS8_PREFIX = "302e020100300506032b656e04220420";
 
 /**
- * Returns `engine` with a faster `sharedSecret`, if Node.js provides one. Each secret is imported into OpenSSL once,
- * and is then recognized by the identity of its array. The caller must therefore not modify that array.
+ * Returns `engine` with a faster `sharedSecret`, if Node.js provides one. The caller must not modify a secret's array
+ * after its first use, because the key imported into OpenSSL is cached per array object, not by content.
  */
 export function withNativeX25519(engine: X25519): X25519 {
   const [crypto, buffer] = [nodeCrypto, nodeBuffer];
@@ -31,8 +31,8 @@ export function withNativeX25519(engine: X25519): X25519 {
         const peer = crypto.createPublicKey({ format: "jwk", key: { kty: "OKP", crv: "X25519", x } });
         return unlessZero(new Uint8Array(crypto.diffieHellman({ privateKey, publicKey: peer })));
       } catch {
-        // OpenSSL throws for a key of small order, and in builds that lack the curve. Fall back to `engine`, which
-        // returns null in the first case and computes the secret in the second.
+        // OpenSSL throws in two cases, and `engine` handles both. If the public key has small order, `engine` returns
+        // null. If this build of OpenSSL lacks X25519, `engine` computes the secret.
         return engine.sharedSecret(secret, publicKey);
       }
     },

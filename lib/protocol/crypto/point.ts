@@ -1,6 +1,6 @@
 /**
- * Decodes points of edwards25519, for Ed25519 keys in a genesis and for the VRF. It accepts only the canonical encoding
- * of a point. Only signature verification (ed25519.ts) accepts others, as ZIP-215 requires.
+ * Decodes points of edwards25519, for Ed25519 keys in a genesis and for the VRF. This file accepts only the canonical
+ * encoding of a point. Signature verification (ed25519.ts) also accepts non-canonical encodings, as ZIP-215 requires.
  */
 import { ed25519 } from "@noble/curves/ed25519.js";
 

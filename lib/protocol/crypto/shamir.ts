@@ -1,7 +1,7 @@
 /**
- * Shamir's secret sharing, byte by byte in the field of AES: GF(2⁸) modulo x⁸ + x⁴ + x³ + x + 1. To avoid timing leaks,
- * no branch or array index depends on a secret. Shares carry no proof: a wrong share gives a wrong secret, which the
- * caller must detect.
+ * Shamir's secret sharing. Each byte of the secret is shared separately, in the finite field that AES uses: GF(2⁸)
+ * modulo x⁸ + x⁴ + x³ + x + 1. To avoid timing leaks, no branch or array index depends on a secret. This file does not
+ * verify shares: a wrong share gives a wrong secret, which the caller must detect.
  */
 import { assert } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";

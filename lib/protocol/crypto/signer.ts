@@ -1,8 +1,11 @@
 /**
- * Creates, stores and opens the signing key of a seat. Where the platform supports it, the private key is a
- * non-extractable WebCrypto key, which scripts can use but not read; elsewhere (plain http, headless Node) it is stored
- * as 32 raw bytes. Raw keys also sign through WebCrypto where it is available, because WebCrypto is eight times as fast
- * as the noble library. Some platforms randomise signatures, so two signatures of the same message may differ (P16).
+ * Creates and opens a validator's signing key.
+ *
+ * Where the platform supports it, the private key is a non-extractable WebCrypto key, which scripts can use but not
+ * read. On pages served over plain HTTP and in headless Node.js validators, the key is stored as 32 raw bytes. A raw
+ * key is imported into WebCrypto where possible, because WebCrypto signs eight times as fast as the noble library.
+ *
+ * Some platforms randomize signatures, so two signatures of the same message may differ (P16).
  */
 import { ed25519 } from "@noble/curves/ed25519.js";
 import type { Bytes } from "@/lib/base/bytes";
@@ -39,7 +42,10 @@ export async function generateSigningKey(subtle?: SubtleCrypto): Promise<Signing
   return nonExtractable ?? rawKey({ type: "raw", secretKey: ed25519.utils.randomSecretKey() });
 }
 
-/** Opens a stored key and tests it with a signature. An unusable key is an error and is never replaced by a new one. */
+/**
+ * Loads a stored key, and tests it by signing and verifying a message. If the key is unusable, returns an error. It
+ * never generates a replacement key.
+ */
 export async function openSigningKey(
   stored: StoredSigningKey,
   subtle?: SubtleCrypto,
@@ -118,5 +124,8 @@ const error = (code: SigningKeyError["code"], detail: string) => err<SigningKeyE
 
 const ALGORITHM = { name: "Ed25519" } as const;
 
-/** The message that is signed to test a key. No signed message of the protocol starts with this tag (P26). */
+/**
+ * The message that is signed to test a key. No protocol message starts with these bytes, so the test signature cannot
+ * be misused as a vote (P26).
+ */
 const SELF_TEST = ascii("rt/self-test/v1");

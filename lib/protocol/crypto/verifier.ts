@@ -1,11 +1,12 @@
 /**
- * Verifies Ed25519 signatures under the ZIP-215 rules, with WebCrypto where that is possible. WebCrypto is about ten
- * times faster than the noble library, but browsers disagree about malformed signatures. So the verifier trusts
- * WebCrypto when it accepts a signature, and checks again with noble when it rejects one. All browsers thus get the
- * same result.
+ * Verifies Ed25519 signatures under the ZIP-215 rules, with WebCrypto where possible. WebCrypto is about ten times
+ * faster than the noble library, but browsers disagree about malformed signatures. The verifier therefore trusts only
+ * WebCrypto's acceptances. If WebCrypto rejects a signature, noble checks the signature again and decides. All browsers
+ * thus get the same result.
  *
- * Trusting WebCrypto is safe, because any signature that a browser accepts is also valid under ZIP-215. The browser's
- * cofactorless equation implies ZIP-215's cofactored equation, and both require S to be below the group order.
+ * This is safe, because ZIP-215 accepts every signature that a browser accepts. A signature that satisfies the
+ * browser's verification equation (cofactorless) also satisfies that of ZIP-215 (cofactored). Both also require the
+ * signature's scalar S to be below the group order.
  */
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
@@ -55,8 +56,8 @@ export function createVerifierOn<Key>(engine: Ed25519Engine<Key>, decide = NOBLE
   }
 
   /**
-   * Imports a key into the engine. Returns null if the engine has failed the test with {@link PROBE} and must not be
-   * used.
+   * Imports a public key into the platform's Ed25519 engine. The first call tests the engine with the known signatures
+   * in {@link PROBE}. If the engine fails that test, every call returns null, and the engine verifies nothing else.
    */
   async function importKey(publicKey: Bytes): Promise<Key | null> {
     sound ??= isSound();

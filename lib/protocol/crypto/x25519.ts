@@ -19,7 +19,7 @@ export interface X25519 {
   peerOf(edwardsKey: Bytes): X25519Peer;
 }
 
-/** A fixed public key, for which an implementation may keep precomputed values. */
+/** A peer's public key, prepared for repeated key exchanges. An implementation may cache values to speed them up. */
 export interface X25519Peer {
   readonly publicKey: Bytes;
   /**
@@ -55,8 +55,8 @@ export const NOBLE_X25519: X25519 = {
 };
 
 /**
- * Converts an Edwards public key to its Montgomery form: u = (1 + y) / (1 − y), RFC 7748 §4.1. A point and its negation
- * have the same u.
+ * Converts an Ed25519 or VRF public key (an Edwards point) to an X25519 public key (a Montgomery u-coordinate):
+ * u = (1 + y) / (1 − y), RFC 7748 §4.1. A point and its negation give the same u.
  * @throws Error if the bytes are not the canonical encoding of a point, or encode the identity
  */
 export const montgomeryKeyOf = (edwardsKey: Bytes): Bytes => ed25519.utils.toMontgomery(edwardsKey);

@@ -27,8 +27,8 @@ import type { Primitives, SealTable } from "./types";
 export interface AnswerEntry {
   readonly txId: TxId;
   /**
-   * The seat's decrypted share. It is null if the envelope's encrypted share for this seat (its slot) does not decrypt,
-   * or if the result does not match the hash in that slot. Such a slot is called "unfit".
+   * This validator's decrypted share of the envelope's secret. Null if the sender encrypted a bad share for this
+   * validator: the share does not decrypt, or does not match its hash in the envelope. Such a share is called "unfit".
    */
   readonly share: Bytes | null;
 }
@@ -47,9 +47,10 @@ export interface Answer extends UnsignedAnswer {
 }
 
 /**
- * Decrypts a seat's share of an envelope, and returns the entry for the seat's answer. Call it only if the envelope's
- * block is final, because the entry reveals the share. Returns null without decrypting if the envelope is malformed,
- * badly signed or sealed for another validator set.
+ * Decrypts one validator's share of an envelope (sealed transaction). Returns the share as an entry for the validator's
+ * answer, the transaction that publishes its shares. Call this only once the envelope's block is final, because the
+ * entry reveals the share. Returns null without decrypting if the envelope is malformed, badly signed or sealed for
+ * another validator set.
  */
 export function answerTo(
   p: Primitives,
@@ -78,7 +79,10 @@ export function answerToChecked(
   return { txId, share: share !== null && fits(checked, seat, share) ? share : null };
 }
 
-/** Splits the entries, in order, into groups that each fit one answer of `maxTxBytes`. Empty input gives no groups. */
+/**
+ * Splits a validator's decryption shares (`entries`) into groups, in order, so that each group fits into one
+ * transaction of at most `maxTxBytes`. Empty input gives no groups.
+ */
 export function splitEntries(params: Pick<Params, "maxTxBytes">, entries: readonly AnswerEntry[]): AnswerEntry[][] {
   const size = entriesPerAnswer(params);
   return Array.from({ length: Math.ceil(entries.length / size) }, (_, i) => entries.slice(i * size, (i + 1) * size));
@@ -92,7 +96,7 @@ export const answerBytes = (networkId: NetworkId, unsigned: UnsignedAnswer): Byt
   concatBytes(SIGNATURE_LABEL, fromHex(networkId), unsignedCodec.encode(unsigned));
 
 /**
- * The key, bytes and signature with which to verify an answer.
+ * Returns the inputs for verifying the signature of an answer (a validator's published decryption shares).
  * @param signingKey the answering validator's key, from the validator set that decided the envelopes' block
  */
 export const answerCheck = (networkId: NetworkId, signingKey: PublicKey, answer: Answer): SignatureCheck => ({
@@ -105,9 +109,11 @@ export const answerTransaction = (unsigned: UnsignedAnswer, signature: Bytes): T
   transactionOf(concatBytes(ANSWER_TAG, answerCodec.encode({ ...unsigned, signature })));
 
 /**
- * Parses the answer in a transaction, without checking its signature. Returns null if the transaction is not an answer.
- * An answer must have no salt. The signature does not cover the salt, so any peer could otherwise resubmit the answer
- * with other salts, each time under a new transaction ID.
+ * Parses the answer (a validator's published decryption shares) in a transaction, without checking its signature.
+ * Returns null if the transaction is not an answer.
+ *
+ * A transaction with a salt is never an answer. The salt changes the transaction ID, but is not signed. If salts were
+ * allowed, any peer could resubmit the same answer many times, each time under a new ID.
  */
 export function answerIn({ namespace, salt, payload }: Transaction): Answer | null {
   if (namespace !== ANSWERS_NAMESPACE || salt.length > 0 || !hasTag(payload, ANSWER_TAG)) return null;

@@ -1,12 +1,12 @@
 /**
- * P37: seals (encrypts) a payload into an envelope. Any f + 1 seats together can open the envelope, but f seats cannot.
+ * P37: seals (encrypts) a payload into an envelope. Any f + 1 validators together can open the envelope, but f cannot.
  *
- * The payload's key is derived from a 32-byte seed, which is split into one secret share per seat. The envelope has a
- * slot for each seat, which holds that seat's share, encrypted to the seat's key.
+ * The payload's key is derived from a 32-byte seed, which is split into one secret share per validator (seat). The
+ * envelope has one slot per seat. The slot holds the seat's share, encrypted to the seat's key.
  *
- * Sealing is deterministic: the same context (see format.ts), payload and seed give the same envelope. A reader who has
- * recovered the seed therefore seals the payload again and compares the two envelopes. This checks every slot, even
- * those of seats that have not published their shares.
+ * Sealing is deterministic: the same payload, seed and context (network, validator set, namespace and salt) give the
+ * same envelope. A reader who has recovered the seed can therefore seal the payload again and compare the two
+ * envelopes. The comparison checks every slot, even the slots of validators that have not published their shares.
  */
 import { assert } from "@/lib/base/assert";
 import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";
@@ -68,9 +68,12 @@ export function sealedPayloadMax(params: Pick<Params, "maxTxBytes">, seats: numb
 }
 
 /**
- * Derives an envelope's seed from the sender's secret, the context and the payload. The secret itself is not used as
- * the seed, because opening an envelope makes its seed public. A sender that reuses a secret for another context or
- * payload gets an unrelated seed, so opening one envelope reveals nothing about the other.
+ * Derives an envelope's seed, the value from which all its keys are derived. The inputs are the sender's secret, the
+ * payload, and `context` (a hash of the network, validator set, namespace and salt).
+ *
+ * Opening an envelope makes its seed public. If the secret itself were the seed, and a sender reused it, opening one
+ * envelope would also open the sender's other envelopes. With this derivation, another payload or context gives an
+ * unrelated seed.
  */
 export const seedOf = (context: Bytes, secret: Bytes, payload: Bytes): Bytes =>
   extract(secret, [SEED_LABEL, context, payload]);
@@ -108,8 +111,8 @@ function envelopeOf(p: Primitives, table: SealTable, context: Bytes, seed: Bytes
 }
 
 /**
- * An envelope that is sealed for the validator set `table` and has a valid signature. The encrypted shares that it
- * holds for the seats are unchecked, and may still be wrong.
+ * An envelope that has passed `checkEnvelope`: it is sealed for the validator set `table`, and its signature is valid.
+ * The validators' encrypted shares inside it have not been checked, and may be wrong.
  */
 export interface CheckedEnvelope {
   readonly table: SealTable;
@@ -118,8 +121,8 @@ export interface CheckedEnvelope {
 }
 
 /**
- * The reasons for which validators publish no shares for an envelope. Readers immediately treat such an envelope as
- * void, which means that it never yields a payload.
+ * Why an envelope fails `checkEnvelope`. Validators publish no decryption shares for such an envelope, so readers at
+ * once treat it as void: it never yields a payload. `former-set` means that it was sealed for another validator set.
  */
 export type EnvelopeError = "malformed" | "former-set" | "bad-signature";
 
@@ -176,8 +179,11 @@ export function fits({ context, envelope }: CheckedEnvelope, seat: Seat, share: 
 }
 
 /**
- * Decrypts an envelope's payload. As a check, it seals the payload again, and returns null unless that gives the same
- * envelope. The result therefore does not depend on which seats supplied the shares. Never throws.
+ * Decrypts an envelope's payload from the validators' shares. Returns null if the envelope was sealed wrongly, and
+ * never throws.
+ *
+ * A dishonest sender could craft shares so that different groups of validators get different results. To rule that out,
+ * this function seals the decrypted payload again, and requires the same envelope.
  * @param shares f + 1 shares by seat, each of which has passed {@link fits}
  */
 export function open(p: Primitives, checked: CheckedEnvelope, shares: ReadonlyMap<Seat, Bytes>): Bytes | null {

@@ -73,7 +73,10 @@ export const envelopeOverheadBytes = (seats: number): number =>
   (4 + AEAD_TAG_BYTES) +
   SIGNATURE_BYTES;
 
-/** The values to which an envelope is bound. It is invalid with any other network, validator set, namespace or salt. */
+/**
+ * The values for which an envelope is sealed: network, validator set, namespace and salt. If any of them changes, the
+ * envelope becomes invalid.
+ */
 interface Context extends Pick<Transaction, "namespace" | "salt"> {
   readonly networkId: NetworkId;
   readonly setHash: SetHash;
@@ -84,13 +87,17 @@ const contextCodec = codec(
   struct<Context>({ networkId: networkIdPart, setHash: setHashPart, namespace: u32, salt: bytesUpTo(16) }),
 );
 
-/** Hashes the context to 32 bytes. Every key, hash, encryption and signature of the envelope depends on this hash. */
+/**
+ * Hashes an envelope's network, validator set, namespace and salt to 32 bytes. Every key, hash, encryption and
+ * signature of the envelope depends on this hash.
+ */
 export const contextHash = (context: Context): Bytes =>
   taggedHash("rt/sealed/context/v1", contextCodec.encode(context));
 
 /**
- * The `info` input with which HPKE encrypts a seat's share. It binds the share to the seat, the envelope's one-time key
- * and the context. If the encrypted share is copied to another seat, one-time key or context, it does not decrypt.
+ * Builds the `info` argument for encrypting one validator's share with HPKE (RFC 9180). Decryption succeeds only with
+ * the same `info`. An encrypted share therefore does not decrypt if it is copied to another seat, or into an envelope
+ * with another one-time signing key or context hash.
  */
 export const slotInfo = (context: Bytes, oneTimeKey: Bytes, seat: Seat): Bytes =>
   concatBytes(SLOT_LABEL, context, oneTimeKey, Uint8Array.of(seat));
@@ -98,7 +105,7 @@ export const slotInfo = (context: Bytes, oneTimeKey: Bytes, seat: Seat): Bytes =
 export const shareHashOf = (context: Bytes, oneTimeKey: Bytes, seat: Seat, share: Bytes): Bytes =>
   sha256(concatBytes(SHARE_LABEL, context, oneTimeKey, Uint8Array.of(seat), share));
 
-/** The bytes that the envelope's one-time key signs. */
+/** The bytes that an envelope's signature covers. The signer is `oneTimeKey`, a key made for this envelope alone. */
 export const envelopeBytes = (context: Bytes, envelope: UnsignedEnvelope): Bytes =>
   concatBytes(SIGNATURE_LABEL, context, unsignedCodec.encode(envelope));
 
@@ -131,8 +138,8 @@ export function pad(payload: Bytes): Bytes {
 
 /**
  * Removes the padding. Returns null unless the input is a non-empty payload, followed by `END_MARK` and then only
- * zeros. Too many zeros are accepted here. `open` in envelope.ts detects them when it seals the payload again and
- * compares.
+ * zeros. This function does not check the number of zeros. `open` in envelope.ts catches excess padding, because it
+ * seals the payload again and compares the result with the original envelope.
  */
 export function unpad(padded: Bytes): Bytes | null {
   const end = padded.findLastIndex((byte) => byte !== 0);

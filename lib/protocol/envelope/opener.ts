@@ -1,8 +1,10 @@
 /**
- * P39: decides from the log alone whether each envelope (sealed transaction) opens to a payload or is void, which means
- * that it yields none. All code that opens the log's envelopes uses this file. An envelope's outcome depends only on
- * its block and on the validators' answers (their published shares) in the next 256 heights, so the caller can start at
- * any height. The caller supplies final, verified data.
+ * P39: opens the envelopes (sealed transactions) of final blocks. Each envelope either opens to a payload or is void,
+ * which means that it yields no payload. All code that opens the log's envelopes uses this file.
+ *
+ * After an envelope's block is final, validators publish their decryption shares in transactions called answers. An
+ * envelope's outcome depends only on its block and on the answers in the next 256 heights, so the caller can start at
+ * any height. The caller must supply final, verified data.
  */
 import { assert, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
@@ -31,7 +33,7 @@ export type Opening =
   | {
       readonly state: "opened";
       readonly payload: Bytes;
-      /** The IDs of the validators' answers whose shares opened the envelope, in log order. */
+      /** The IDs of the transactions (answers) that carried the shares used to open the envelope, in log order. */
       readonly answers: readonly TxId[];
     }
   | { readonly state: "void"; readonly reason: VoidReason };
@@ -51,7 +53,7 @@ export interface OpenedBlock<Block = OpenerBlock> {
 }
 
 export interface Progress {
-  /** The number of published shares that match the envelope's share hashes. Opening takes `needed` such shares. */
+  /** The number of valid decryption shares published so far. The envelope can be opened once there are `needed`. */
   readonly shares: number;
   readonly needed: number;
   /** The number of seats that have published an answer for the envelope, with or without a valid share. */
@@ -60,26 +62,29 @@ export interface Progress {
 
 export interface Opener<Block extends OpenerBlock = OpenerBlock> {
   /**
-   * Adds a final block. The caller must add blocks in ascending order, and must add the block at height h before it
-   * calls `addAnswers` for a height above h.
-   * @param table the validator set that decided the block. It is needed only if the block has an envelope.
+   * Adds a final block. The caller must add blocks in ascending order. It must also add each block before it passes any
+   * later height to `addAnswers`.
+   * @param table the validator set that decided the block. It may be null if the block has no sealed transaction.
    */
   addBlock(block: Block, table: SealTable | null): void;
   /**
-   * Adds the answers (transactions in which validators publish their decryption shares) that became final at one
-   * height. The caller passes all transactions of the answers' namespace at this height, in order. Transactions that
-   * are not answers are ignored, and so is a height that was added before. While an envelope is waiting for answers,
-   * the caller must add every height after the envelope's block, without skipping any.
+   * Adds the answers that became final at one height. An answer is a transaction in which a validator publishes its
+   * decryption shares. Pass all of this height's transactions in the namespace `ANSWERS_NAMESPACE`, in order.
+   * Transactions that are not answers are ignored, and so is a height that was added before.
+   *
+   * While an envelope is waiting for answers, the caller must add every height after the envelope's block.
    */
   addAnswers(height: Height, txIds: readonly TxId[], body: readonly Transaction[]): void;
   /** The height with which to call `addAnswers` next. Null if no envelope is waiting for answers. */
   wanted(): Height | null;
   /**
-   * Removes and returns the added blocks, oldest first. If a block has an envelope that is still waiting for answers,
-   * that block and all later blocks stay in the opener.
+   * Removes and returns the finished blocks with their envelopes' outcomes, oldest first. It stops at the first block
+   * in which an envelope is still waiting for decryption shares.
    */
   take(): readonly OpenedBlock<Block>[];
-  /** The progress of the waiting envelope with this ID; null if no such envelope waits. */
+  /**
+   * How many decryption shares the envelope with this ID has so far. Null if the envelope is not waiting for shares.
+   */
   progress(txId: TxId): Progress | null;
 }
 
@@ -107,8 +112,8 @@ export function createOpener<Block extends OpenerBlock = OpenerBlock>(
 ): Opener<Block> {
   const queue: OpenedBlock<Block>[] = [];
   /**
-   * The blocks with waiting envelopes, in ascending order. The map is keyed by height and not by transaction ID,
-   * because the same envelope can be included again in a later block (P20).
+   * The blocks in which an envelope still waits for decryption shares, in ascending order of height. A transaction ID
+   * would not be a unique key, because the same envelope can be included again in a later block (P20).
    */
   const waiting = new Map<Height, Waiting>();
   let [lastBlock, lastAnswers] = [-1, -1];
@@ -187,8 +192,8 @@ function count(p: Primitives, { blockId, table, openings, tallies }: Waiting, an
   const { seat, entries } = answer;
   const validator = table.validators[seat];
   if (answer.blockId !== blockId || validator === undefined) return;
-  // Verifying the answer's signature is expensive. So verify it only if the answer lists a waiting envelope that still
-  // lacks a valid share from this seat.
+  // Skip the expensive signature check if the answer cannot add anything. An answer is useful only if it covers an
+  // undecided envelope for which the answering validator has not yet supplied a valid share.
   if (!entries.some(({ txId }) => tallies.get(txId)?.shares.has(seat) === false)) return;
   if (!p.verify(answerCheck(table.networkId, validator.signingKey, answer))) return;
   for (const { txId, share } of entries) {
@@ -207,9 +212,10 @@ function count(p: Primitives, { blockId, table, openings, tallies }: Waiting, an
 }
 
 /**
- * Returns an envelope's outcome, or null if more validators must answer first. One answer can both complete a quorum
- * and supply the last share that is needed. The shares must then be used, so the test for enough valid shares
- * comes before the test for `too-few-shares`.
+ * Returns an envelope's outcome, or null if more validators must publish their decryption shares first.
+ *
+ * The order of the two tests matters. The validator that completes a quorum may also supply the last share needed. The
+ * envelope must then be opened, and not declared void with `too-few-shares`.
  */
 function outcomeOf(p: Primitives, { checked, answered, shares, answers }: Tally): Opening | null {
   if (shares.size === sharesNeeded(checked.table)) {

@@ -1,6 +1,6 @@
 /**
- * The real implementations of `Primitives`: those of the noble library, which run everywhere, and faster ones in
- * WebAssembly that give the same results.
+ * The two implementations of `Primitives`, the public-key operations for sealed transactions. One uses the JavaScript
+ * library noble, and runs everywhere. The other uses WebAssembly, and gives the same results faster.
  */
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
@@ -58,8 +58,8 @@ function primitivesOf(engine: Engine): Primitives {
   /** Caches the X25519 form of each recipient's key, because converting a key costs more than encrypting to it. */
   const recipients = new Map<string, X25519Peer>();
   /**
-   * Caches the X25519 key pair of each VRF secret. The map is a WeakMap keyed by the caller's array, so the cache holds
-   * a secret no longer than the caller does.
+   * Caches the X25519 key pair derived from each VRF secret key. The cache is a WeakMap, so that a key pair is
+   * garbage-collected once the caller drops the secret's array.
    */
   const ownKeys = new WeakMap<Bytes, KeyPair>();
   return {
@@ -84,7 +84,8 @@ function primitivesOf(engine: Engine): Primitives {
 const keyPairOf = (x25519: X25519, secret: Bytes): KeyPair => ({ secret, publicKey: x25519.publicKey(secret) });
 
 /**
- * The maximum number of recipients' keys in the cache. It covers several validator sets, because a gateway reads many
- * tables. It is bounded, because one key with its precomputed values takes up to 30 KiB.
+ * The maximum number of validators' public keys in the cache `recipients`. There is room for four full validator sets,
+ * because a gateway may serve several networks. The limit bounds memory: one key with its precomputed values takes up
+ * to 30 KiB.
  */
 const RECIPIENTS_MAX = 4 * SEATS_MAX;

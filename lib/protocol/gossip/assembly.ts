@@ -72,8 +72,8 @@ export function begin(
 }
 
 /**
- * Adds a transaction to each block that waits for it. Returns the blocks that the transaction has completed, or that
- * exceed `bytesMax` with it.
+ * Adds a transaction to each block that waits for it. Of those blocks, returns the ones that are now complete or are
+ * now larger than `bytesMax`.
  */
 export function supply(
   assembly: Assembly,
@@ -97,7 +97,7 @@ export function supply(
   return done;
 }
 
-/** Drops an invalid block. Returns the missing ids that no other block needs. */
+/** Drops an invalid block. Returns the IDs of its missing transactions, except those that another block needs. */
 export function abandon(assembly: Assembly, blockId: BlockId): readonly TxId[] {
   const block = assembly.blocks.get(blockId);
   assembly.blocks.delete(blockId);

@@ -9,15 +9,15 @@ import type { PeerId } from "@/lib/base/peer";
 export interface Fetcher<Id extends string> {
   readonly byId: Map<Id, Want>;
   /**
-   * For each peer, the number of IDs being fetched that count towards its `WANTS_PER_ANNOUNCER_MAX`: the IDs that this
-   * peer was the first to announce, and that no block needs.
+   * For each peer, how many of the IDs being fetched were first announced by that peer. The number is limited to
+   * `WANTS_PER_ANNOUNCER_MAX`. IDs that a block needs are not counted.
    */
   readonly announced: Map<PeerId, number>;
-  /** Per peer, when it last delivered something that was wanted, on the monotonic clock. */
+  /** For each peer, when it last delivered an item that this node was fetching, on the monotonic clock. */
   readonly deliveredAtMs: Map<PeerId, number>;
   /**
-   * For each peer, the send time of the last request to which that peer has responded. A peer responds to requests in
-   * order. So if an earlier request to the same peer still has no response, that earlier request is lost.
+   * For each peer, when this node sent the latest request that the peer has answered. The fetcher uses this time to
+   * detect lost requests. A peer answers in order, so an older request that is still unanswered is lost.
    */
   readonly answeredMs: Map<PeerId, number>;
   /**
@@ -26,18 +26,23 @@ export interface Fetcher<Id extends string> {
    */
   readonly gapMs: Map<PeerId, number>;
   /**
-   * The current stream. A stream is a series of transactions that an observer sends directly to all validators, without
-   * being asked. `peer` is that observer, and `atMs` is the time of its last delivery. `isAwaited` is true while this
-   * node expects the stream to bring the missing transactions of a proposed block.
+   * The stream that this node is receiving, if any. A stream is a series of transactions that an observer (a non-voting
+   * peer) sends directly to all validators, without being asked. `peer` is the observer, and `atMs` is the time of its
+   * last delivery. `isAwaited` is true while this node waits for the stream to bring a proposed block's missing
+   * transactions, instead of requesting them.
    */
   stream?: { readonly peer: PeerId; readonly atMs: number; isAwaited: boolean } | undefined;
-  /** When this node last timed out while it waited for `stream` to bring a proposed block's missing transactions. */
+  /**
+   * When a stream last failed to bring a proposed block's missing transactions in time. For `STREAM_DOUBT_MS`
+   * afterwards, this node requests missing transactions at once instead of waiting for a stream.
+   */
   streamFailedAtMs?: number;
 }
 
 interface Want {
   /**
-   * The peers that may have the ID. `holders[0]` got the latest request, or will get the next if `askedAtMs` is null.
+   * The peers that may have the transaction or block. The first of them, `holders[0]`, is the peer that this node has
+   * asked most recently. If `askedAtMs` is null, it is the peer to ask next.
    */
   readonly holders: PeerId[];
   /**
@@ -58,64 +63,65 @@ interface Want {
    */
   isExpected?: boolean;
   /**
-   * Remembers the announcing peer while a block needs the ID and `announcer` is therefore null. When no block needs the
-   * ID any more, `announcer` is restored from this field.
+   * The peer that announced the ID, saved here because `announcer` is set to null while a block needs the ID. When no
+   * block needs the ID any more, this peer becomes the `announcer` again.
    */
   formerAnnouncer?: PeerId;
-  /** When the function {@link due} first saw that a block needs the ID. */
+  /** Since when a block has needed the ID, on the monotonic clock. The next call of {@link due} sets this time. */
   neededAtMs?: number | undefined;
 }
 
-/** The minimum request timeout, after which the next holder is asked. It allows a few round trips on a bad link. */
+/** The minimum time to wait for a response before asking the next peer. It allows a few round trips on a bad link. */
 export const FETCH_RETRY_MS = 400;
 /**
- * Caps the retry interval, which otherwise quadruples with each attempt. The cap is this many milliseconds for each
- * missing ID in the same group, so 1,000 IDs give a cap of 3 seconds. The IDs that blocks need form one group, and so
- * do the IDs that one peer has announced. A few missing IDs are thus requested again quickly, while the retries for
- * thousands of slow or nonexistent IDs do not add up to megabytes.
+ * The retry interval quadruples with each attempt, up to a cap. The cap is this constant times the number of missing
+ * IDs: with 1,000 missing IDs, it is 3 seconds. A few missing IDs are thus requested again quickly, while thousands of
+ * slow or nonexistent IDs do not cause megabytes of retries.
+ *
+ * The missing IDs are counted in separate groups: one for the IDs that blocks need, and one for each announcing peer.
  */
 const RETRY_PER_WANT_MS = 3;
 /** The maximum retry interval for an ID. */
 const RETRY_MAX_MS = 30_000;
 /**
- * How long the fetcher waits for an ID from a holder that is still delivering earlier transactions, before it asks
- * another holder. The requested transaction is probably in the first holder's send queue, so a second request would
- * only produce a duplicate. The wait is limited because a faulty holder can deliver slowly on purpose.
+ * How long the fetcher waits for a requested transaction while the peer is still delivering earlier ones. After this
+ * time, it asks another peer. Asking sooner would probably produce a duplicate, because the transaction is likely to be
+ * in the first peer's send queue. The wait is limited because a faulty peer can deliver slowly on purpose.
  */
 export const DELIVERING_MAX_MS = 5_000;
 /**
- * Replaces {@link DELIVERING_MAX_MS} for an ID that a block needs: how long the fetcher waits for a holder that is
- * still delivering other transactions. This wait applies only once every holder has been asked. Until then, the fetcher
- * moves on to the next holder after `FETCH_RETRY_MS`.
+ * How long the fetcher waits for a transaction that a block needs, while the asked peer is still delivering other
+ * transactions. This wait applies only once every peer that may have the transaction has been asked. Until then, the
+ * fetcher moves on to the next peer after `FETCH_RETRY_MS`.
  */
 export const BLOCK_DELIVERING_MAX_MS = 2_000;
 /**
- * How long a peer may be silent before the fetcher stops assuming that the peer's response is on the way. The limit is
- * `gaps` times the recent interval between the peer's deliveries. It is at least `FETCH_RETRY_MS`, and at most `maxMs`,
- * which is the time that two messages of maximum size take at 500 kbit/s.
+ * How long a peer may deliver nothing before the fetcher stops waiting for its response. The wait is `gaps` times the
+ * recent interval between the peer's deliveries, but at least `FETCH_RETRY_MS` and at most `maxMs`. `maxMs` is the time
+ * that two messages of maximum size take at 500 kbit/s.
  */
 const QUIET = { gaps: 4, maxMs: 2_000 } as const;
 /** An observer's stream of transactions counts as ended once the observer has delivered nothing for this long. */
 const STREAM_GAP_MS = 200;
 /**
- * How long the fetcher distrusts streams after one has failed to bring a block's transactions in time. A stream is a
- * series of transactions that an observer sends unasked. During this time, the fetcher requests missing transactions at
- * once, instead of waiting for a stream (see {@link need}). It distrusts the streams of all peers, because a peer can
- * fake a stream and then return under a new identity.
+ * How long the fetcher stops relying on streams after one has stalled. A stream is a series of transactions that an
+ * observer sends unasked. Normally the fetcher waits for a stream to bring a block's missing transactions (see
+ * {@link need}). If they do not arrive in time, the fetcher requests missing transactions at once for this long. This
+ * applies to every peer's stream, because a peer could fake a stream and then reconnect under a new identity.
  */
 const STREAM_DOUBT_MS = 30_000;
 /** Ids that no block needs are dropped after this many requests. */
 const ATTEMPTS_MAX = 5;
 /**
- * The maximum number of wanted IDs per announcing peer: as many as one message holds, or about 1 MiB of memory. An ID
- * counts towards the limit of the peer that announced it first. IDs over the limit are ignored, and the peer will
- * announce them again. Each peer has its own limit, so that a peer that announces invented IDs cannot crowd out the
- * others (P23).
+ * The maximum number of IDs that this node fetches at a time because of one peer's announcements. That many IDs fill
+ * one message, and take about 1 MiB of memory. An ID counts against the peer that announced it first. IDs over the
+ * limit are ignored, and the peer will announce them again. Each peer has its own limit, so that a peer that announces
+ * invented IDs cannot crowd out the others (P23).
  */
 const WANTS_PER_ANNOUNCER_MAX = 4_096;
 /**
- * The maximum number of holders (peers that may have an ID) that announcements can add for one ID. If a block needs the
- * ID, {@link due} may exceed this limit, because it adds all connected peers one by one.
+ * The maximum number of announcing peers that the fetcher remembers as sources (holders) of one ID. The list can grow
+ * longer if a block needs the ID: when the known sources do not deliver, {@link due} adds the other peers one by one.
  */
 const HOLDERS_MAX = 8;
 
@@ -164,9 +170,9 @@ export function want<Id extends string>(
 /**
  * Records that a proposed block needs this transaction, so that the fetcher requests it.
  *
- * The request is postponed if no peer has announced the transaction, and an observer is currently streaming
- * transactions to all validators. The transaction is then probably still queued in that stream, because proposals have
- * priority on a link and can overtake their transactions. The fetcher waits as if it had already asked that observer.
+ * The request is postponed in one case: no peer has announced the transaction, and an observer (a non-voting peer) is
+ * currently sending a stream of transactions to all validators. The proposal has then probably overtaken the
+ * transaction, which is still queued in the stream. So the fetcher waits as if it had already asked that observer.
  */
 export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: readonly PeerId[], nowMs: number): void {
   const { stream, byId, streamFailedAtMs = Number.NEGATIVE_INFINITY } = fetcher;
@@ -186,11 +192,14 @@ export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: r
 }
 
 /**
- * Records that `peer` has sent a message of its stream (the transactions that an observer sends to all validators
- * unasked). The fetcher may be waiting for this stream to bring a block's missing transactions (see {@link need}). If
- * so, and the message contains no wanted transaction, the stream has already moved past the missing ones. The fetcher
- * then stops waiting, and the requests for those transactions become due.
- * @returns true if requests have become due
+ * Records that the observer `peer` has sent another message of its stream, the transactions that it sends to all
+ * validators unasked.
+ *
+ * The fetcher may be waiting for this stream to bring a block's missing transactions (see {@link need}). A message with
+ * no wanted transaction ends that wait, because the stream has evidently moved past the missing transactions. The
+ * fetcher must then request them.
+ * @param wasWanted whether the message contained a transaction that this node was fetching
+ * @returns true if the wait has ended, so that requests are now due
  */
 export function noteStream<Id extends string>(
   fetcher: Fetcher<Id>,
@@ -230,8 +239,8 @@ export function got<Id extends string>(fetcher: Fetcher<Id>, id: Id): boolean {
 }
 
 /**
- * Stops fetching the IDs that were wanted only for blocks of the previous height. If a peer has also announced such an
- * ID, the ID stays wanted, because its transaction is probably still on its way.
+ * Stops fetching the IDs that the previous height's blocks needed. The exception is an ID that a peer has also
+ * announced: the fetcher keeps that ID, because its transaction is probably still on its way.
  */
 export function forgetNeeded<Id extends string>(fetcher: Fetcher<Id>): void {
   if (fetcher.stream !== undefined) fetcher.stream.isAwaited = false;
@@ -249,8 +258,8 @@ export function forgetNeeded<Id extends string>(fetcher: Fetcher<Id>): void {
 }
 
 /**
- * Stops asking this peer for the IDs that it was the first to announce, except those that a block needs. If other peers
- * have also announced such an ID, the fetcher requests it from them. Otherwise the fetcher drops the ID.
+ * Discards this peer's announcements. Each ID that the peer announced first is now requested from another peer that has
+ * announced it, or dropped if there is none. IDs that a block needs are not affected.
  */
 export function forgetAnnounced<Id extends string>(fetcher: Fetcher<Id>, peer: PeerId): void {
   if (!fetcher.announced.has(peer)) return;

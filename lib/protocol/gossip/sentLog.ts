@@ -15,29 +15,30 @@ export interface SentLog {
   /** The monotonic time at which a very slow link would have delivered everything that was sent so far. */
   drainedAtMs: number;
   /**
-   * When `copies` may be cleared. This is later than `drainedAtMs`, because the link may be even slower than assumed.
-   * On such a link the peer requests a transaction again, and `copies` must still show that it was already sent.
+   * When the record of sent items (`copies`) may be cleared. The record is kept beyond the estimated delivery time,
+   * `drainedAtMs`, because the link may be even slower than assumed. The peer would then request a transaction again,
+   * and this node must still know that it has already sent the transaction.
    */
   keptUntilMs: number;
 }
 
 interface Copy {
   /**
-   * The ID that this node named as the transaction's predecessor when it sent this copy. The predecessor is the
-   * previous pending transaction in the same mempool queue (lane). Null means that no predecessor was pending.
-   * Undefined means that this node could not name the predecessor.
+   * The predecessor that this node stated when it sent the transaction: the ID of the pending transaction just before
+   * it in the same mempool queue (lane). Null if there was no such transaction, and undefined if this node could not
+   * name it.
    */
   readonly after: TxId | null | undefined;
   untilMs: number;
   readonly isRepeated: boolean;
 }
 
-/** The assumed speed of a link, 200 kbit/s. That is the speed of one of five links that share an uplink of 1 Mbit/s. */
+/** The assumed speed of a link: 200 kbit/s, as when five links share an uplink of 1 Mbit/s. */
 const SLOW_BYTES_PER_MS = 25;
 /**
- * A sent transaction counts as in transit only if its estimated time in the send queue is at least this long. With a
- * shorter queue, the transaction arrives before the peer would request it. A request then means that the peer really
- * lacks the transaction, so this node sends it again.
+ * The shortest estimated queueing time for which a sent transaction counts as in transit. A transaction that is queued
+ * for less time arrives before the peer's request for it would be due. If the peer requests it anyway, the peer really
+ * lacks it, so this node sends it again.
  */
 const QUEUED_MIN_MS = 150;
 /**
@@ -68,9 +69,9 @@ export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"],
   const queuedMs = Math.min(QUEUED_MAX_MS, Math.max(0, log.drainedAtMs - nowMs) + bytes / SLOW_BYTES_PER_MS);
   log.drainedAtMs = nowMs + queuedMs;
   const isRepeated = log.copies.has(id);
-  // If the estimated send queue is short, later requests for this ID are served at once. Record the copy anyway, so
-  // that a second copy is recognized as a repeat. The peer may well request a second copy: if other links fill the
-  // shared uplink, this link is slower than estimated.
+  // The send queue seems short, so a later request for this ID will be served at once (`untilMs` is now). Still record
+  // that the ID was sent, so that sending it again counts as a repeat. A repeat can happen here when other links fill
+  // the shared uplink, which makes this link slower than estimated.
   if (queuedMs < QUEUED_MIN_MS) {
     remember(log.copies, id, { after, untilMs: nowMs, isRepeated }, COPIES_MAX);
     return;
@@ -84,10 +85,11 @@ export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"],
 
 /**
  * Decides whether to respond to a peer's request for a transaction or block. Returns false if the request should be
- * ignored, because an earlier copy may still be in transit.
- * @param isNews called with the predecessor (the transaction that must come first) that the earlier copy named. It
- *   returns true if this node would now name a different predecessor, which justifies one more copy.
- * @param isUrgent whether a round depends on the transaction, which also justifies one more copy
+ * ignored, because this node has already sent the item, and that copy may still be in transit. `isNews` and `isUrgent`
+ * can each justify sending a second copy anyway.
+ * @param isNews a transaction is sent with the ID of its predecessor, the transaction that must come first. This
+ *   callback gets the ID that was sent with the earlier copy, and returns true if the predecessor has changed since.
+ * @param isUrgent whether a consensus round depends on the transaction
  */
 export function takeRequest(
   log: SentLog,

@@ -40,7 +40,8 @@ export function verifyBlock(
   const isOldest = header.version === 3 && header.height > 1 && detail.parent === null;
   let beta: Bytes | null = null;
   function checkProof(): Finding {
-    // P3, P4: the header's VRF proof must come from the round's committer, and be for this height and round.
+    // P3, P4: each round has a committer, the validator that publishes the round's random value. The header's VRF proof
+    // must come from that validator, and be for this height and round.
     const { height, round, commitmentProof: proof } = header;
     const committer = committerOf(table, height, round);
     const key = fromHex(table.validators[committer]?.vrfKey ?? "");
@@ -88,7 +89,10 @@ function ecvrfOutput({ key, alpha, proof }: VrfCheck): Bytes | null {
   return verified.ok ? verified.value : null;
 }
 
-/** Checks that the header's proposer (P6) and seed (P3) are those that the VRF output `beta` determines. */
+/**
+ * Checks the proposer election. The round's VRF output `beta` determines the proposer (P6) and the next random seed
+ * (P3), and the header must state both correctly.
+ */
 function checkDraw({ header, parent }: BlockDetail, table: ChainConfig, beta: Bytes | null): Finding {
   if (beta === null) return fails("got a VRF proof without a valid output");
   const error = validateDraw(header, before(parent, table), table, beta);
@@ -100,8 +104,8 @@ const before = (parent: BlockDetail["parent"], table: ChainConfig): Tip =>
   parent === null ? genesisTip(table) : tipOf(parent, blockIdOf(parent));
 
 /**
- * Checks that the block's transactions are within the table's limits, and that appending their IDs to the previous log
- * gives the header's log root (P20, P21).
+ * Checks the block's transactions against the chain's limits (P20). Then appends their IDs to the log, the Merkle tree
+ * of all earlier transaction IDs, and checks that the new root equals the header's `logRoot` (P21).
  */
 function checkLog({ header, txIds, body, rangeBefore }: BlockDetail, table: ChainConfig): Finding {
   const error = validateIds(header, txIds) ?? (body === null ? undefined : validateBody(table, header, txIds, body));

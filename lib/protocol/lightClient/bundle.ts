@@ -88,8 +88,9 @@ export function bundleToText(bundle: InclusionBundle): string {
 }
 
 /**
- * The number of quotation marks in a valid proof file: two for each of its three field names and two string values.
- * `bundleFromText` counts the marks to detect a repeated field. No name or value contains a quotation mark.
+ * The number of quotation marks in a valid proof file. The file has five strings (three field names and two values),
+ * and none contains a quotation mark. `bundleFromText` counts the marks to detect a repeated field, which the JSON
+ * parser would silently accept.
  */
 const QUOTES = 10;
 
@@ -134,8 +135,9 @@ export function bundleFromText(text: string): Result<InclusionBundle, string> {
 const bundleCodec = (seats: number) => codec("proof", bundlePart(seats));
 
 /**
- * The encoding of a proof. The genesis comes first, because its version determines the rest: in version 3 the index has
- * 64 bits, and the path may be longer.
+ * The binary encoding of an inclusion proof. The genesis comes first, because its version determines how the rest is
+ * encoded. With genesis version 3, the transaction's log index has 64 bits instead of 32, and the Merkle path may have
+ * up to 53 hashes instead of 32.
  */
 function bundlePart(seats: number): Part<InclusionBundle> {
   function entryPart({ genesis }: InclusionBundle["sealed"]) {

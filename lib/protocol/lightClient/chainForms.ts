@@ -30,7 +30,8 @@ const anyHeader = fields<Omit<Header, "version"> & { readonly version: number | 
 
 /**
  * Parses a header. `namespaceCount`, `namespaceRoot` and `seatsAfter` must be all present or all null. The block ID
- * hashes either all three or none, so a header with only some of them would carry unauthenticated values.
+ * covers these fields only as a complete group. If just one or two were allowed, their values could be forged without
+ * changing the block ID.
  */
 export const headerForm: Form<Header> = (value, at, unknownFields) => {
   const { version, ...header } = anyHeader(value, at, unknownFields);
@@ -64,7 +65,7 @@ export const certificateForm: Form<FinalityCertificate> = fields<FinalityCertifi
 });
 
 /**
- * Parses the hashes of a Merkle proof. An inclusion path in the largest log has 53 hashes, and a consistency proof one
- * more.
+ * Parses the hashes of a Merkle proof. The longest inclusion proof has 53 hashes, and the longest consistency proof has
+ * 54.
  */
 export const pathForm = list(54, bytes(32));

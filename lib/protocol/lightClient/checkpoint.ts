@@ -1,7 +1,7 @@
 /**
- * P34: compares a proof file with a checkpoint, which is the trusted block that a table's URL names. Former validators
- * could use their old keys to forge a file that verifies, including its changes of the validator set. Only the
- * checkpoint distinguishes their forged chain from the real chain.
+ * P34: compares a proof file with a checkpoint, which is a trusted block whose height and ID are in the network's URL.
+ * This guards against a long-range attack: former validators could use their old keys to sign a second chain, and a
+ * proof file from that chain would pass verification. Only the checkpoint tells the forged chain from the real chain.
  */
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { blockIdOf } from "@/lib/protocol/chain/header";
@@ -23,15 +23,16 @@ export function checkpointResultOf(
   { height, blockId }: Checkpoint,
 ): CheckpointResult {
   const headers = "headers" in proof ? proof.headers : [proof.header];
-  // The headers lead from the certified block down to the transaction's block. If the checkpoint is among them, the
-  // transaction's block is the checkpoint or one of its ancestors.
+  // `headers` is a chain of parent links, from the block that the proof's certificate finalizes back to the
+  // transaction's block. If the checkpoint is in that chain, the transaction's block is the checkpoint or one of its
+  // ancestors.
   const descended = headers.find((header) => header.height === height);
   if (descended !== undefined) return blockIdOf(descended) === blockId ? "connected" : "contradicted";
   const step = "steps" in proof ? proof.steps.find(({ header }) => header.height === height) : undefined;
   if (step === undefined) return "unknown";
   if (blockIdOf(step.header) !== blockId) return "contradicted";
-  // The checkpoint is the block that made one of the proof's validator set changes, so the set after that change is
-  // trusted. If the proof's certificate is for a later height, that set or one of its successors has signed the
-  // certificate, so the certificate is trusted too.
+  // The checkpoint's block changed the validator set, and the proof includes that change. The new validator set is
+  // therefore trusted, and so is every later set in the proof. A certificate above the checkpoint's height was signed
+  // by one of these sets, so the certificate is trusted too.
   return proof.certificate.height > height ? "connected" : "unknown";
 }

@@ -1,7 +1,7 @@
 /**
- * Reads protocol data from parsed JSON, in the format of files and of the gateway: bytes and IDs are lower-case
- * hexadecimal, and fields have the same names as in the code. A "form" is a parser: it takes any value and returns the
- * typed result, or throws {@link Misformed}.
+ * Reads protocol data from parsed JSON, as found in proof files and gateway responses. Bytes and IDs are lower-case
+ * hexadecimal, and fields have the same names as in the code. In this file, a "form" is a parser: it takes any value
+ * and returns the typed result, or throws {@link Misformed}.
  */
 import { type Bytes, fromHex, isHex } from "@/lib/base/bytes";
 

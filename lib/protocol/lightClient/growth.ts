@@ -67,8 +67,8 @@ async function checkHead({ header, certificate }: SignedHead, sets: KnownSets, v
 }
 
 /**
- * Returns a copy with one bit of the proof flipped, so that verification fails. An empty proof gets an extra hash
- * instead.
+ * Returns a deliberately corrupted copy of a consistency proof, so that verification fails. One bit of the first hash
+ * is flipped. If the proof has no hashes, a hash is added instead.
  */
 export function tamperedGrowth({ older, newer, proof }: Growth): Growth {
   const [head, ...rest] = proof;

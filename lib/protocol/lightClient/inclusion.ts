@@ -10,7 +10,10 @@ import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { leafHash } from "@/lib/protocol/merkle/hasher";
 import { inclusionSteps } from "@/lib/protocol/merkle/verify";
 
-/** Which bit to flip: one in the transaction, or one in the path's sibling hash number `at` (0 is next to the leaf). */
+/**
+ * Where to flip a bit, to demonstrate a failing proof: in the transaction, or in one sibling hash of the Merkle path.
+ * `at` is the sibling's index, counted from the leaf.
+ */
 export type Flip = { readonly type: "transaction" } | { readonly type: "sibling"; readonly at: number };
 
 /** One step of the path, with hashes in hexadecimal. `isWrong` is true if the flipped bit has changed `hash`. */
@@ -59,7 +62,7 @@ function walk({ sealed: signedGenesis, tx, index, path, header }: InclusionBundl
   });
 }
 
-/** The same proof with the lowest bit of one byte changed. */
+/** Returns a copy of the proof with one bit flipped, in the transaction's payload or in one hash of the Merkle path. */
 function flipped(bundle: InclusionBundle, flip: Flip): InclusionBundle {
   if (flip.type === "transaction") return { ...bundle, tx: { ...bundle.tx, payload: flipBit(bundle.tx.payload) } };
   return { ...bundle, path: bundle.path.map((hash, at) => (at === flip.at ? flipBit(hash) : hash)) };

@@ -1,8 +1,10 @@
 /**
- * An opened receipt proves the decrypted payload of a sealed transaction (an envelope). It contains the envelope's
- * receipt, and the receipts of the validators' answers whose shares opened the envelope (P39). The other answers are
- * not needed: if one set of f + 1 valid shares opens an envelope, every such set gives the same payload. No receipt can
- * prove that an envelope is void, which means that it failed to open.
+ * An opened receipt proves the decrypted payload of a sealed transaction, or envelope (P39). Validators open an
+ * envelope by publishing their decryption shares in transactions called answers. An opened receipt contains the receipt
+ * (proof of inclusion) of the envelope, and a receipt for each answer that was used to open it.
+ *
+ * The other validators' answers are not needed: if one set of f + 1 valid shares opens an envelope, every such set
+ * gives the same payload. No receipt can prove that an envelope failed to open.
  */
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { countOf } from "@/lib/base/format";
@@ -30,8 +32,9 @@ import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
 const OPENED_RECEIPT_FORMAT = "roundtable-receipt/4";
 /**
- * The maximum size of an opened receipt. It has room for the envelope and six answers of maximum size. Six answers
- * (f + 1) open an envelope on a table of sixteen seats.
+ * The maximum size of a receipt file that includes a decrypted payload. It has room for the sealed transaction and for
+ * six maximum-size transactions with decryption shares (answers). A network of sixteen validators needs six answers,
+ * which is f + 1, to decrypt a transaction.
  */
 export const OPENED_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -77,8 +80,9 @@ async function checkAnswers(receipt: OpenedReceipt, verifier: Verifier): Promise
 }
 
 /**
- * Opens the envelope with the receipt's answers (P39), and checks that the result is the payload in the receipt.
- * @param receipt the caller must already have verified this receipt and the receipts of its answers
+ * Decrypts the sealed transaction with the validators' shares that the receipt contains (P39), and checks that the
+ * result equals the payload that the receipt claims.
+ * @param receipt the caller must already have verified this receipt, and the receipts in `opening.answers`
  */
 export async function checkOpening(receipt: OpenedReceipt): Promise<Finding> {
   const { sealed: signedGenesis, steps, headers, height, txId, tx, opening } = receipt;

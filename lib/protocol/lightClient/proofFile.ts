@@ -26,8 +26,8 @@ export const PROOF_FILE_BYTES_MAX = OPENED_BYTES_MAX;
 const isReceipt = (proof: ProofFile): proof is Receipt => "headers" in proof;
 
 /**
- * Parses a receipt, an inclusion proof, or the gateway's response about a final transaction, which contains a receipt.
- * An error says what is wrong with the file.
+ * Parses a proof file. The file may be a receipt, an inclusion proof, or a saved gateway response that contains a
+ * receipt. An error says what is wrong with the file.
  */
 export function proofFromText(file: string): Result<ProofFile, string> {
   const fields = fieldsOf(file);
@@ -89,16 +89,17 @@ export const verifyProof = (
 export const openedPayloadOf = (proof: ProofFile): Bytes | null => (isOpened(proof) ? proof.opening.payload : null);
 
 /**
- * Whether the file's transaction is an envelope, that is, a sealed transaction (P37). That depends on whether the table
- * had sealing enabled. A receipt includes any amendment that enabled sealing. An inclusion proof includes no
- * amendments, so only its genesis parameters count.
+ * Whether the file's transaction is a sealed (encrypted) transaction (P37). A transaction counts as sealed only if the
+ * chain had sealing enabled at its block. A receipt shows whether an amendment (a later change of parameters) has
+ * enabled sealing. An inclusion proof contains no amendments, so for that format only the genesis parameters count.
  */
 export const provesEnvelope = (proof: ProofFile): boolean =>
   isEnvelope(isReceipt(proof) ? sealingOf(proof) : proof.sealed.genesis.params, proof.tx);
 
 /**
- * Converts a proof file to an inclusion proof of its log entry. For a receipt, the result has the header of the
- * transaction's own block, because the Merkle path leads to that header's log root.
+ * Converts a proof file of either kind to the shape of an inclusion proof. A receipt may have several headers, but the
+ * result has only one. The result keeps the header of the transaction's own block, because the Merkle path leads to
+ * that header's log root.
  */
 export function entryOf(proof: ProofFile): InclusionBundle {
   if (!isReceipt(proof)) return proof;

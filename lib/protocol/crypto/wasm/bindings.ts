@@ -1,7 +1,7 @@
 /**
- * The arithmetic of curve25519-dalek, the signatures of ed25519-zebra, SHA-2 and HMAC, in WebAssembly. They give the
- * same results as noble, several times faster. exports.rs defines the calling convention, and `npm run wasm` compiles
- * exports.rs into module.json.
+ * Bindings for the WebAssembly module that provides curve arithmetic (the Rust crate curve25519-dalek), signatures
+ * (ed25519-zebra), SHA-2 and HMAC. The module gives the same results as the JavaScript library noble, several times
+ * faster. exports.rs defines the calling convention, and `npm run wasm` compiles exports.rs into module.json.
  */
 import { sha256 } from "@noble/hashes/sha2.js";
 import { assert, present } from "@/lib/base/assert";
@@ -123,8 +123,8 @@ function curveOf(call: Call): WasmCurve {
 }
 
 /**
- * After this many key exchanges with one peer, a lookup table is built from the peer's key to make later exchanges
- * faster. Building the lookup table takes about as much time as it saves in this many exchanges.
+ * The number of key exchanges with one peer after which a lookup table is precomputed for the peer's key. The lookup
+ * table speeds up later exchanges, but takes about 40 of them to repay the time spent building it.
  */
 export const TABLE_AFTER_USES = 40;
 
