@@ -1,8 +1,10 @@
 /**
- * P40: once a table's parameters have been amended, each block that changes the validator set must also commit to the
- * next parameters. A header has no field for them, and no field can be added, because the genesis fixes the header's
- * version. So a hash of the parameters replaces the end of the header's random seed (`seedAfter`). Such a seed is
- * "stamped".
+ * P40: "stamps" a block's random seed (`seedAfter`), which means replacing the end of the seed with a hash of the
+ * chain's parameters.
+ *
+ * Once a table's parameters have been amended, each block that changes the validator set must also commit to the
+ * parameters of the next set. The hash goes into the seed because the header has no field for it. No field can be
+ * added, because the genesis fixes the header's version.
  */
 import { fromHex } from "@/lib/base/bytes";
 import { idOf, type Seed } from "./ids";
@@ -11,10 +13,11 @@ import type { Params } from "./params";
 import { unboundedParamsPart } from "./paramsCodec";
 
 /**
- * A stamped seed has three parts, whose lengths are given here in hexadecimal digits:
+ * A "stamped" seed is a block's random seed whose end has been replaced by a hash of the chain's parameters. It has
+ * three parts, whose lengths are given here in hexadecimal digits:
  * - `seed`: the start of the original seed.
- * - `mark`: a hash of that start. `isStamped` recognizes a stamped seed by it.
- * - `params`: a hash of the parameters.
+ * - `mark`: a hash of the `seed` part. `isStamped` checks this hash to tell a stamped seed from an ordinary one.
+ * - `params`: the hash of the parameters.
  */
 const DIGITS = { seed: 24, mark: 16, params: 24 };
 
@@ -37,8 +40,11 @@ export function stamped(seed: Seed, params: Params | undefined): Seed {
 }
 
 /**
- * True if `seed`, from a block that changes the validator set, contains the hash of `params` (is "stamped" with them).
- * For a table that was never amended, `params` is undefined, and the result is true if the seed is not stamped at all.
+ * Checks that a block which changes the validator set commits to the parameters `params`. Returns true if the block's
+ * `seed` ends with the hash of `params`.
+ *
+ * If the table's parameters were never amended, `params` is undefined. The function then returns true if the seed
+ * carries no parameter hash at all.
  */
 export const provesParams = (seed: Seed, params: Params | undefined): boolean =>
   params === undefined ? !isStamped(seed) : stamped(seed, params) === seed;

@@ -1,11 +1,12 @@
 /**
- * P41, P43: the Standing message, in which a node tells its peers about its software release and its operator's
- * requests. The message has no signature, because the link authenticates it.
+ * P41, P43: the Standing message. A node sends it to tell its peers which software release it runs, and what its
+ * operator has requested. The message has no signature, because the connection already authenticates the sender.
  *
- * One such request is a revival, which restarts a table that can no longer form a quorum. Each participating validator
- * sends a report, and all reports together form the plan. A participant first "promises" the plan by storing it
- * durably. Once all participants have promised the same plan, each "opens" the plan, which means that it resumes
- * voting.
+ * An operator can request a revival, which restarts a table that can no longer form a quorum. A revival has three
+ * steps:
+ * 1. Each participating validator sends a report of its state. All reports together are the "plan".
+ * 2. Each participant stores the plan durably, and tells the others. This is called "promising" the plan.
+ * 3. Once all participants have promised the same plan, each resumes voting. This is called "opening" the plan.
  */
 import { type Amendment, amendmentPart } from "./amendment";
 import { flag, hexOf, listUpTo, literal, nullable, refine, struct, textUpTo, u32, u64, union } from "./codec";
@@ -39,8 +40,9 @@ export interface Standing {
   readonly motions: readonly Motion[];
   readonly revival: RevivalStanding | null;
   /**
-   * The revival (restart of a stuck table) that the sender has committed to, or null. The sender keeps reporting it
-   * until its tip is two blocks above the revival's height.
+   * The revival (restart of a stuck table) that the sender has promised to join, or null if there is none. For a
+   * revival at height h, the sender keeps filling in this field until block h + 2 is final, so that slower peers still
+   * learn of the revival.
    */
   readonly bound: Revival | null;
 }
@@ -55,14 +57,14 @@ export interface RevivalStanding {
 }
 
 export interface RevivalReport {
-  /** The time of the operator's request for a revival, in milliseconds. It tells repeated requests apart. */
+  /** When the operator requested the revival, in milliseconds. If the operator asks twice, the two times differ. */
   readonly nonce: number;
   readonly tipId: BlockId;
   /** The validators that do not take part in the revival, in ascending order. */
   readonly without: readonly PublicKey[];
   /**
-   * The sender's current round at the height after `tipId`. If the sender has promised, in an earlier revival plan, to
-   * resume voting in a higher round, this field holds that higher round instead.
+   * The round that the sender has reached at the height after `tipId`. If the sender has already agreed, in an earlier
+   * attempt at a revival, to resume voting in a higher round, the field holds that higher round.
    */
   readonly round: Round;
   /** The sender's newest finality vote at the height after `tipId`. */
@@ -71,16 +73,16 @@ export interface RevivalReport {
 }
 
 /**
- * A revival (restart of a stuck table) whose plan a validator has stored durably ("promised"), reduced to the fields
- * that the consensus core and the store need.
+ * What the consensus core and the store need to know about a revival (the agreed restart of a stuck table). A validator
+ * creates this record when it promises to take part in the revival.
  */
 export interface Revival {
   readonly height: Height;
   /** The round in which voting resumes. This validator votes in no earlier round. */
   readonly round: Round;
   /**
-   * The highest round of `height` in which a validator that takes part in the revival has cast a finality vote. Null if
-   * none of them has cast one.
+   * Each participant in the revival reports its newest finality vote at `height`. This field is the highest round of
+   * those votes, or null if no participant has reported such a vote.
    */
   readonly finalRound: Round | null;
   /**
@@ -93,7 +95,7 @@ export interface Revival {
 }
 
 export const MOTIONS_MAX = 8;
-/** The most newcomers that one operator can vouch for at a time. */
+/** The maximum number of newcomers (nodes that ask for a seat) that one operator can vouch for at a time. */
 export const VOUCHES_MAX = 16;
 
 export const motionPart = union<Motion>({
@@ -141,7 +143,7 @@ export const standingPart = struct<Standing>({
   bound: nullable(revivalPart),
 });
 
-/** P43: the validators that cannot vote, and so prevent a stuck table from forming a quorum. */
+/** P43: explains why a table is stuck without a quorum. It lists the validators that cannot vote, grouped by cause. */
 export interface Stuck {
   /**
    * The validators that have lost their stored votes for the height being decided. A validator stays in this list even
@@ -149,12 +151,15 @@ export interface Stuck {
    */
   readonly lost: readonly Seat[];
   /**
-   * The validators that still have their stored votes, but that a revival keeps from voting in the same round as the
-   * others. A revival moves its participants to a new round. A validator that took no part in the revival, or has not
-   * completed it, does not move with them.
+   * The validators that have their stored votes, but are in a different round from the others because of a revival (the
+   * agreed restart of a stuck table). A revival moves its participants to a new round. A validator that missed the
+   * revival, or has not completed it, is left behind.
    */
   readonly apart: readonly Seat[];
-  /** The validators that have no link to this node, or that the operator has named to leave out of a revival. */
+  /**
+   * The validators that are not connected to this node. A validator also counts as absent if the operator has excluded
+   * it from a revival (the agreed restart of a stuck table).
+   */
   readonly absent: readonly Seat[];
   /** True if the table stays stuck even when the absent validators return. */
   readonly isCertain: boolean;

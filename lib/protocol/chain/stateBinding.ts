@@ -1,7 +1,7 @@
 /**
- * E17: a binding is a validator's signed statement that authorizes a separate key to sign Ethereum states on the
- * validator's behalf. That key belongs to the executor, which runs the Ethereum chain, so the seat's own signing key
- * never has to leave the validator.
+ * E17: lets a validator delegate the signing of Ethereum states to its executor, the component that runs the Ethereum
+ * chain. The executor has its own key. The validator authorizes that key by signing a statement, called a binding. The
+ * validator's own signing key therefore never has to leave the validator.
  */
 import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";
 import { ascii } from "@/lib/protocol/crypto/hash";
@@ -22,7 +22,7 @@ export const bindingBytes = (networkId: string, address: string): Bytes =>
   concatBytes(ascii("rt/state-key/v1"), fromHex(networkId), fromHex(address.slice(2)));
 
 /**
- * Whether the validators execute the Ethereum chain and sign its states. On a chain without `evm.rules` (version 1 of
- * the rules), validators need not execute it.
+ * True if the validators execute the Ethereum chain and sign its states. False if the parameter `evm.rules` is absent:
+ * such a chain follows version 1 of the rules, which does not require validators to execute it.
  */
 export const hasStateCertificates = (evm: EvmParams | undefined): boolean => evm?.rules !== undefined;

@@ -17,12 +17,16 @@ export interface Status {
   readonly round: Round;
   readonly attestation: AttestationCertificate | null;
   /**
-   * A bitmap in which bit r is set if the sender has the nullification certificate of round r. Rounds are counted from
-   * the start of the sender's current era, which is a range of 8,192 rounds (era.ts). Trailing zero bytes are omitted.
+   * A bitmap in which bit r is set if the sender has the nullification certificate of round r. Trailing zero bytes are
+   * omitted. After a revival (restart of a stuck table), round numbers may jump to a new range of 8,192 rounds, called
+   * an era. Bit 0 stands for the first round of the sender's current era (era.ts).
    */
   readonly nullified: Bytes;
   readonly voteFloor: Height;
-  /** The first height at which the table may enter idle mode, as far as the sender knows. Activity raises it (P14). */
+  /**
+   * P14: the first height at which the sender would allow idle mode (one empty block a minute). The sender raises this
+   * height whenever it sees activity, such as a transaction.
+   */
   readonly idleFrom: Height;
   /** Which messages of its current round the sender already has. The peer responds with only the missing messages. */
   readonly seen: SeenOfRound;
@@ -37,8 +41,9 @@ export interface SeenOfRound {
 }
 
 /**
- * The maximum size of the `nullified` bitmap. The bitmap has one bit per round, so a height is limited to 8,192 rounds
- * in each era (era.ts). Even with the fastest timing preset, that many rounds take more than a day (P14, P23).
+ * The maximum size of the bitmap `Status.nullified`. The bitmap has one bit per round, so this size limits a height to
+ * 8,192 rounds (per era, see era.ts). Even with the fastest timing preset, that many rounds take more than a day (P14,
+ * P23).
  */
 export const NULLIFIED_BYTES_MAX = 1024;
 export const ROUNDS_MAX = 8 * NULLIFIED_BYTES_MAX;

@@ -1,6 +1,7 @@
 /**
- * P41: decides whether two of an operator's requests concern the same subject, such as the same seat, parameter or key.
- * If they do, the validator must cancel the earlier request, which could otherwise undo the later one.
+ * P41: detects conflicts between two requests of the same operator. Two requests conflict if they concern the same
+ * subject, such as the same seat, parameter or key. The validator then cancels the earlier request, so that it cannot
+ * take effect afterwards and undo the later one.
  */
 import type { Amendment } from "./amendment";
 import type { PublicKey } from "./ids";
@@ -8,9 +9,9 @@ import type { VouchScope } from "./seatChange";
 import { type Motion, motionIdOf } from "./standing";
 
 /**
- * An operator's request, reduced to the fields that `replaces` needs to detect a conflict between two requests. The
- * types `leave` (hand over the seat) and `revive` (restart a stuck table) need no fields, because a validator keeps at
- * most one request of each of these types.
+ * An operator's request, with only the fields that are needed to detect a conflict with another request. `leave` (hand
+ * over the seat) and `revive` (restart a stuck table) have no fields, because a validator stores at most one request of
+ * each of these two types.
  */
 export type Decision =
   | { readonly type: "vouch"; readonly key: PublicKey; readonly scope: VouchScope }
@@ -43,9 +44,11 @@ function seatDecidedBy(decision: Decision, validators: Seated): number {
 
 export const sharesSubject = (later: Amendment, earlier: Amendment): boolean =>
   later.values.some(({ name }) => earlier.values.some((held) => held.name === name)) ||
-  // Two requests about the same key in the same list (`readers` or `submitters`) conflict. A request to remove a key
-  // from one list also cancels an earlier request to add that key to the other list. Otherwise the earlier request
-  // could make a removed reader a submitter, and submitters may read too (P42).
+  // Two amendments that name the same key conflict in two cases:
+  // - Both change the same key list (`readers` or `submitters`).
+  // - The later one removes the key from one list, and the earlier one adds the key to the other list. For example, an
+  //   operator removes a reader. An older request to make that key a submitter would give the key read access again,
+  //   because submitters may read too (P42).
   later.keys.some(({ list, key, isListed }) =>
     earlier.keys.some((held) => held.key === key && (held.list === list || (held.isListed && !isListed))),
   ) ||

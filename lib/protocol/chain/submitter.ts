@@ -1,7 +1,10 @@
 /**
- * P19: an observer's proof that it holds a key from the parameter `submitters`. The submitter key signs the observer's
- * session key, which identifies one run of a tab or process to its peers. A copied proof is useless to another peer,
- * because that peer would also have to prove in the link handshake that it holds the session key.
+ * P19: the message with which an observer proves that it may submit transactions. The observer must hold one of the
+ * keys in the chain parameter `submitters`. With that key it signs its own session key, the public key that identifies
+ * this run of its tab or process.
+ *
+ * Another peer cannot reuse the proof, because the connection handshake makes each peer prove that it holds its session
+ * key.
  */
 import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";
 import { ascii } from "@/lib/protocol/crypto/hash";

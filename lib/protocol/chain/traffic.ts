@@ -1,12 +1,12 @@
 /**
- * P13, P35: how a table's size and round length decide which peers get a node's votes and updates. An update is a
- * Status message or a forwarded certificate.
+ * P13, P35: decides which peers get a node's votes and updates. An update is a Status message or a forwarded
+ * certificate. The choice of peers depends on the number of validators and on the round length.
  */
 import type { ChainConfig } from "./genesis";
 
 /**
- * The number of validators from which each validator receives an update (a Status or a forwarded certificate). At a
- * table with at most `NOTIFIERS + 1` seats, every validator sends its updates to all the others.
+ * At a large table, each validator gets updates (Status messages and forwarded certificates) from only this many other
+ * validators. If the table has at most `NOTIFIERS + 1` seats, every validator sends its updates to all the others.
  */
 export const NOTIFIERS = 4;
 
@@ -19,12 +19,16 @@ export const isLarge = (seats: number): boolean => seats > NOTIFIERS + 1;
  */
 const SEATS_MIN = 4;
 /**
- * A table of 4 or 5 seats uses vote collection only if `roundMs` is at most this value. With longer rounds there is
- * enough time to broadcast every vote, so that each validator can see the individual votes arrive.
+ * At a table of 4 or 5 seats, validators send their votes only to the proposer (vote collection) if `roundMs` is at
+ * most this value. With longer rounds there is enough time to broadcast every vote, which lets each validator see the
+ * individual votes arrive.
  */
 const QUICK_ROUND_MS = 1_000;
 
-/** True if a table with this many validators and this round length uses vote collection on low-latency links. */
+/**
+ * True if a table with this many validators and this round length may use vote collection, in which validators send
+ * their votes only to the proposer. Collection also needs low-latency links, which this function does not check.
+ */
 export const mayBeCollected = (seats: number, roundMs: number): boolean =>
   isLarge(seats) || (seats >= SEATS_MIN && roundMs <= QUICK_ROUND_MS);
 

@@ -25,8 +25,8 @@ const salt = bytesUpTo(SALT_BYTES_MAX);
 const payload = bytesUpTo(PARAMS.maxTxBytes.max);
 
 /**
- * The encoding of a transaction. It does not use `struct`, whose access to fields by name is too slow for thousands of
- * transactions a second.
+ * Encodes and decodes a transaction. The code is written by hand because the generic `struct` helper looks fields up by
+ * name, which is too slow for thousands of transactions a second.
  */
 export const transactionPart: Part<Transaction> = {
   write(writer, tx) {

@@ -21,15 +21,16 @@ export interface Validator {
 
 export interface ValidatorSet {
   /**
-   * The first height that the set decides. It is part of the set's hash, so that an approval given for one set is never
-   * valid for a later set with the same members.
+   * The first height that the set decides. This height is part of the set's hash, so two sets with the same members
+   * still have different hashes. A validator's signed approval of a change therefore cannot be replayed for a later
+   * set.
    */
   readonly from: Height;
   /** The validators, in seat order. */
   readonly seats: readonly Validator[];
   /**
-   * The chain's parameters while this set decides. Absent until the table's first amendment (P40). They are not part of
-   * the set's hash or encoding.
+   * The chain parameters that apply at the heights that this set decides. The field is absent until the parameters are
+   * first amended (P40). The parameters are not part of the set's hash or encoding.
    */
   readonly params?: Params;
 }

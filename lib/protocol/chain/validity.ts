@@ -1,7 +1,9 @@
 /**
- * P20: checks whether a block is a valid child of its parent. The checks are grouped into functions by the data that
- * they need: the header, the VRF output β, the transaction ids, or the transactions. lib/validator/machine computes β.
- * It also does the two checks that need storage: that no transaction is repeated, and that the log root is right.
+ * P20: checks whether a block is a valid child of its parent. Each function here needs different data: the header, the
+ * VRF output β, the transaction ids, or the transactions.
+ *
+ * Three tasks are left to the caller, lib/validator/machine. It computes β, checks that no transaction is repeated, and
+ * checks the log root. The last two tasks need storage.
  */
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { EMPTY_ROOT } from "@/lib/protocol/merkle/hasher";
@@ -47,8 +49,8 @@ export const tipOf = (header: Header, id: BlockId): Tip => ({
 });
 
 /**
- * Checks the header against its parent. It does not check the draw of the proposer, the seed, the body, the log root or
- * the next validator set.
+ * Checks the header against its parent. Other functions check the rest: that the VRF selected this proposer, the seed,
+ * the body, the log root and the next validator set.
  */
 export function validateHeader(header: Header, parent: Tip, table: ChainConfig): Rejection | undefined {
   const { n, params } = table;
@@ -75,17 +77,17 @@ export function validateDraw(header: Header, parent: Tip, table: ChainConfig, be
   if (header.proposer !== drawn)
     return reject("wrong-proposer", `got proposer ${header.proposer}, the draw says ${drawn}`);
   const seed = nextSeed(parent.seed, beta);
-  // P40: a block that changes the validator set may have a "stamped" seed, which ends with a hash of the next
-  // parameters (stamp.ts). Stamping leaves the start of the seed, its stem, unchanged. This function checks only that
-  // the stem is right and that the seed is stamped. Checking the hash takes the next parameters, which depend on the
-  // block's first transaction (the set change), and this function sees only the header.
+  // P40: in a block that changes the validator set, the end of the seed may be replaced by a hash of the next
+  // parameters. Such a seed is "stamped" (stamp.ts). For a stamped seed, this function checks only the unchanged start
+  // (`stemOf`) and the stamp's marker. It cannot check the hash, because the next parameters depend on the block's
+  // first transaction, and this function sees only the header.
   const mayBeStamped = header.seatsAfter !== table.setHash && stemOf(header.seedAfter) === stemOf(seed);
   if (header.seedAfter !== seed && !(mayBeStamped && isStamped(header.seedAfter)))
     return reject("wrong-seed", `got seed ${header.seedAfter}, want ${seed}`);
   return undefined;
 }
 
-/** Checks the listed ids against the header, before any transaction is fetched. */
+/** Checks a block's list of transaction ids against its header, before any transaction is fetched. */
 export function validateIds(header: Header, txIds: readonly TxId[]): Rejection | undefined {
   if (txIds.length !== header.txCount)
     return reject("bad-count", `got ${txIds.length} transaction ids, want ${header.txCount}`);
@@ -114,7 +116,10 @@ export function validateBody(
   return validateBytes(size, table) ?? validateNamespaces(header, txIds, body);
 }
 
-/** Checks that a block has at most `sealedMax` envelopes, and none if the block changes the validator set. */
+/**
+ * Checks the number of envelopes (encrypted transactions) in a block. A block may have at most `params.sealedMax`
+ * envelopes. A block that changes the validator set may have none.
+ */
 export function validateEnvelopes(
   { params, setHash }: ChainConfig,
   { seatsAfter }: Pick<Header, "seatsAfter">,

@@ -50,17 +50,17 @@ export interface NullifyVote extends Signed {
 /** A vote. A quorum of matching votes makes a certificate. */
 export type Vote = Attestation | FinalityVote | NullifyVote;
 /**
- * A message that fills a slot, which is one combination of height, round and {@link SlotKind}. A validator may sign
- * only one message per slot, and a second, different message is evidence of equivocation (P16, P18).
+ * A proposal or a vote. A validator may sign only one such message per "slot", which is a combination of height, round
+ * and kind ({@link SlotKind}). A second, different message for the same slot is evidence of equivocation (P16, P18).
  */
 export type SlotMessage = Proposal | Vote;
 export type SignedMessage = Commitment | SlotMessage;
 export type Unsigned<M extends SignedMessage> = M extends SignedMessage ? Omit<M, "signature"> : never;
 
 /**
- * P10: why a validator nullified a round. The reason is signed, but ignored when votes are counted or compared.
- * `noCommitment`, `noProposal` and `noQuorum` are the three ways for a round to fail that the whitepaper calls edge
- * cases (docs/specification/whitepaper.md).
+ * P10: the reasons why a validator votes to nullify a round. The signature covers the reason, but votes with different
+ * reasons still count toward the same quorum. The whitepaper calls `noCommitment`, `noProposal` and `noQuorum` the
+ * three "edge cases" (docs/specification/whitepaper.md).
  */
 export const REASON = {
   noCommitment: 1,
@@ -84,8 +84,9 @@ export const NULLIFY_REASONS = {
 export type NullifyReason = keyof typeof NULLIFY_REASONS;
 
 /**
- * The kinds of slot. A store holds one signed message for each height, round and kind (P16). Nullify votes and finality
- * votes share the kind `resolve`, so a validator can cast only one of the two in a round.
+ * A validator signs and stores at most one message for each height, round and kind (P16). That combination is called a
+ * slot, and this type lists the kinds. Nullify votes and finality votes share the kind `resolve`, so a validator can
+ * cast only one of the two in a round.
  */
 export type SlotKind = "propose" | "attest" | "resolve";
 export interface Slot {
@@ -170,8 +171,9 @@ function writeUint(bytes: Bytes, at: number, length: number, value: number): voi
 }
 
 /**
- * Returns the message with its signature. The fields are in the same order as in the schemas below, so that locally
- * signed votes and decoded votes have the same object shape. The functions that read votes run fastest on one shape.
+ * Returns the message with its signature added. The fields are deliberately in the same order as in the decoders below
+ * (such as `proposalPart`). Locally signed votes and decoded votes then have the same object shape, which lets the
+ * JavaScript engine optimize the functions that read votes.
  */
 export function signed(message: Unsigned<SlotMessage>, signature: Bytes): SlotMessage {
   const { height, round, seat } = message;

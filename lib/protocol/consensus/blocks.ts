@@ -10,7 +10,8 @@ import { editHeight, emit, note, type StepContext } from "./stepContext";
 type Wanted = Pick<CheckBlock, "blockId" | "header" | "txIds" | "holders">;
 
 /**
- * Asks the runtime to fetch and check a block. If only the ID was known at first, asks again once the header is known.
+ * Asks the runtime to fetch and check a block. A repeated call for the same block does nothing, with one exception: if
+ * the first call had only the block's ID and this call has the header, the runtime is asked again.
  */
 export function wantBlock(context: StepContext, { blockId, header, txIds, holders }: Wanted): void {
   const { current, tip } = context.state;
@@ -20,7 +21,10 @@ export function wantBlock(context: StepContext, { blockId, header, txIds, holder
   emit(context, { type: "checkBlock", blockId, height: current.height, parentId: tip.id, header, txIds, holders });
 }
 
-/** Records the runtime's verdict on a block, unless the block was checked against a parent other than the tip (P20). */
+/**
+ * P20: records whether the runtime has found a block valid. The result is ignored if the runtime checked the block
+ * against a parent that is not the current tip.
+ */
 export function onBlockChecked(
   context: StepContext,
   { blockId, parentId, header, txIds, fault: error }: Extract<Input, { type: "blockChecked" }>,
@@ -39,9 +43,9 @@ export function onReplied(context: StepContext, blockId: BlockId): void {
 }
 
 /**
- * P38: true if this validator may not attest the block yet, because the runtime has not sent the `answered` input for
- * it. The runtime can delay that input, for example until this validator's decryption shares for earlier blocks are on
- * the chain. Only a table with sealed transactions (`sealedMax`) waits.
+ * P38: true if this validator must wait before it attests the block. On a table with sealed (encrypted) transactions,
+ * each block needs the runtime's permission, which arrives as the input `answered`. The runtime may withhold the
+ * permission, for example until this validator's decryption shares for earlier blocks are on the chain.
  */
 export const awaitsDecryptionAnswers = ({ state, table }: StepContext, blockId: BlockId): boolean =>
   !!table.params.sealedMax && !state.current.blocks.get(blockId)?.isAnswered;

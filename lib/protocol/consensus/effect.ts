@@ -46,11 +46,14 @@ export type Effect =
   | { readonly type: "serveDecision"; readonly peer: PeerId; readonly height: Height }
   | { readonly type: "evidence"; readonly evidence: Evidence }
   /**
-   * P17: store the vote floor, the height below which this seat never votes again. Also clear the record that votes may
-   * be lost (see `forgot`), because raising the floor ends the recovery from that loss.
+   * P17: store the new vote floor, the height below which this validator never votes again. Raising the floor is the
+   * last step of a recovery from lost votes, so also clear the "votes may be lost" flag that the effect `forgot` has
+   * stored.
    */
   | { readonly type: "raiseFloor"; readonly voteFloor: Height }
-  /** P17: record in the store that this validator may have lost its votes. `raiseFloor` clears that record. */
+  /**
+   * P17: store a flag that says that this validator may have lost its votes. The effect `raiseFloor` clears the flag.
+   */
   | { readonly type: "forgot" }
   | { readonly type: "standDown"; readonly reason: StandDownReason }
   /** Broadcast and store both certificates of a fork, and stop permanently (P24). */
@@ -61,16 +64,19 @@ export type Effect =
    */
   | { readonly type: "roundBegan" }
   /**
-   * P31: a vote of this seat was counted. The runtime records the time, because a validator that is not heard from for
-   * `awayMs` counts as absent, and can be replaced.
+   * P31: the core has counted a vote from `seat`. The runtime records the time, to detect absent validators: a
+   * validator that is not heard from for `awayMs` can be replaced.
    */
   | { readonly type: "heard"; readonly seat: Seat }
   | { readonly type: "note"; readonly note: Note };
 
 /**
- * P16: sign the vote and write it to its slot, the store's only record for that height, round and kind of vote. Write
- * the certificates and blocks that justify the vote in the same database transaction. Then respond with `stored` and
- * the slot's content, which may differ from `vote` if another process has signed for this seat.
+ * P16: asks the runtime to sign a vote and store it. The store has one record, called a slot, for each height, round
+ * and kind of vote. The runtime must:
+ * 1. Sign the vote and write it to its slot. In the same database transaction, write the certificates and blocks that
+ *    justify the vote.
+ * 2. Respond with the input `stored`, which carries the message that the slot now holds. If another process has already
+ *    signed for this seat, that message may differ from `vote`.
  */
 export interface Persist {
   readonly type: "persist";
@@ -95,9 +101,9 @@ export interface CheckBlock {
 }
 
 /**
- * A timer that the runtime passes back to the core after `delayMs`. The core ignores the timer unless its height, round
- * and `entry` are still current. `entry` counts how many times the core has entered a round. It is needed because the
- * same round is entered a second time when idle mode ends (P14).
+ * A timer, which the runtime passes back to the core after `delayMs`. The core ignores the timer if the height, the
+ * round or `entry` has changed since. `entry` is a counter that grows each time the core enters a round. The round
+ * number alone is not enough, because the core enters the same round a second time when idle mode ends (P14).
  */
 export interface Timer {
   readonly height: Height;
@@ -130,7 +136,10 @@ type RoundNote =
   | {
       readonly type: "entered";
       readonly cause: EntryCause;
-      /** The delays from now until the clearing phase ends, until an empty block is due, and until the deadline. */
+      /**
+       * Three delays, all counted from now: until the clearing phase (the pause at the start of a round) ends, until
+       * the proposer may propose an empty block, and until the round times out.
+       */
       readonly clearingMs: number;
       readonly idleMs: number;
       readonly deadlineMs: number;
@@ -151,7 +160,10 @@ type RoundNote =
       readonly reason: NullifyReason | null;
     }
   | { readonly type: "refused"; readonly blockId: BlockId; readonly code: string; readonly detail: string }
-  /** P44: this seat did not vote in this failed round, so the rounds that it leads are skipped from now on. */
+  /**
+   * P44: `seat` did not vote in this failed round, and is now marked as silent. Until it is heard from again, this node
+   * may skip the rounds in which `seat` is the committer or the proposer.
+   */
   | { readonly type: "silent"; readonly seat: Seat }
   /** P44: the round was skipped because its leader, `seat`, is silent. A `certified` note for the round follows. */
   | { readonly type: "skipped"; readonly seat: Seat };

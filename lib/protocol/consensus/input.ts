@@ -24,8 +24,9 @@ export interface Instant {
 export type Input =
   | { readonly type: "message"; readonly from: PeerId; readonly message: VerifiedMessage }
   /**
-   * A peer's Status that this node responds to (P13) but does not learn from, because this node has not yet synced up
-   * to its trusted checkpoint (P34).
+   * A peer's Status that arrived before this node had synced up to its trusted checkpoint (P34). The node cannot trust
+   * the Status yet, so the core learns nothing from it. The core only sends the peer the messages that the peer lacks
+   * (P13).
    */
   | { readonly type: "untrustedStatus"; readonly from: PeerId; readonly status: Status }
   /** A peer has connected. `seat` is null for an observer. */
@@ -38,8 +39,9 @@ export type Input =
   /** `lateMs`: how long after its due time the timer was delivered. */
   | { readonly type: "timer"; readonly timer: Timer; readonly lateMs: number }
   /**
-   * The response to `persist`. `asked` is the vote or proposal that the core wanted to store. `message` is what the
-   * store now holds for that height, round and kind, and may differ from `asked` (P16).
+   * The response to the effect `persist`. `asked` is the vote or proposal that the core wanted to store. `message` is
+   * what the store now holds for that height, round and kind of message. The two can differ if another process has
+   * already signed for this seat (P16).
    */
   | { readonly type: "stored"; readonly asked: Unsigned<SlotMessage>; readonly message: SlotMessage }
   /** The response to `prove`. */
@@ -49,15 +51,17 @@ export type Input =
   /** The response to `checkBlock`, once the runtime has all transactions of the block. */
   | ({ readonly type: "blockChecked"; readonly parentId: BlockId; readonly fault: Rejection | null } & BuiltBlock)
   /**
-   * P38: the rules for sealed transactions now allow this validator to attest this valid block. For example, the
-   * validator may have had to wait until its decryption shares (answers) for earlier blocks were on the chain.
+   * P38: the runtime permits this validator to attest the block. On a table with sealed (encrypted) transactions, a
+   * valid block needs this permission too. The runtime may withhold it, for example until this validator's decryption
+   * shares ("answers") for earlier blocks are on the chain.
    */
   | { readonly type: "answered"; readonly blockId: BlockId }
   /**
    * Makes the core send a Status, which tells the recipients this node's height.
-   * - With `peer`, it goes only to that peer, which has just been allowed to read the chain (P42).
-   * - Without `peer`, it goes to all peers. A newcomer does this, because validators need its height to give it a seat
-   *   (P31).
+   * - If `peer` is set, only that peer gets the Status. Used when the peer has just been allowed to read the chain
+   *   (P42).
+   * - Otherwise all peers get the Status. Used when this node is asking for a seat, because the validators must know
+   *   its height before they give it one (P31).
    */
   | { readonly type: "tellHeight"; readonly peer?: PeerId }
   /**
@@ -68,8 +72,8 @@ export type Input =
       readonly tip: Tip;
       readonly certificate: FinalityCertificate | null;
       /**
-       * Present if the validator set changes with this block. The runtime then passes the new set's `table` to `step`
-       * together with this input.
+       * The new seat numbers of this node and its peers. Present only if this block changes the validator set. In that
+       * case, the `table` argument of the same `step` call must already describe the new set.
        */
       readonly seating?: Seating;
     }
@@ -87,9 +91,10 @@ export type Input =
    */
   | { readonly type: "forgot" }
   /**
-   * P43: a revival (the agreed restart of a stuck table) has reached one of its two steps. Either this validator has
-   * promised to take part, or the revival is now open (`isOpen`), which means that voting resumes. The runtime has
-   * begun to store the revival.
+   * P43: reports progress in a revival (the agreed restart of a stuck table). The runtime sends this input at two
+   * points, each time after it has begun to store `revival`:
+   * - when this validator has promised to take part (`revival.isOpen` is false)
+   * - when all participants have promised, so that voting resumes (`revival.isOpen` is true)
    */
   | { readonly type: "revival"; readonly revival: Revival; readonly seat: Seat }
   /** Two finality certificates of one height for different blocks (P24). */
@@ -100,14 +105,15 @@ export interface Seating {
   /** This node's seat, or null for an observer. */
   readonly seat: Seat | null;
   /**
-   * This node's seat in the validator set that decided the new tip. It may differ from `state.seat`. Sync can jump
-   * ahead to a recent block (P22), and the seats may have been renumbered in the blocks that it skipped.
+   * This node's seat in the validator set that decided the new tip. Usually that is the seat that the core already
+   * knows (`state.seat`). The two can differ if block sync has jumped ahead to a recent block (P22), and a skipped
+   * block has renumbered the seats.
    */
   readonly seatAtTip: Seat | null;
   readonly peers: ReadonlyMap<PeerId, Seat | null>;
   /**
-   * P36: true if this node is joining the validator set with a key that may have been used with a different store
-   * before. The key may then have signed votes that this node's store lacks.
+   * P36: true if this node's key may have signed votes that are missing from this node's store. That is possible if the
+   * key comes from a key file, because an earlier process may have used the same file with another store.
    */
   readonly mayHaveVoted?: boolean | undefined;
 }

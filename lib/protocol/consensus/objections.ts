@@ -8,7 +8,7 @@ export const UNJUSTIFIED = {
   detail: "the certificates of earlier rounds that justify it have not arrived",
 };
 
-/** The reason not to attest this fresh block, or null if there is none. */
+/** Returns the reason not to attest a newly built (not re-proposed) block, or null if there is no such reason. */
 export function objectionTo(context: StepContext, blockId: BlockId): typeof UNJUSTIFIED | null {
   if (earlyMs(context, blockId) > 0) {
     const aheadMs = Math.round(timestampOf(context, blockId) - context.now.wallMs);

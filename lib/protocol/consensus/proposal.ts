@@ -14,7 +14,10 @@ import { FUTURE_ROUNDS_MAX, withSeat } from "./state";
 import { editRound, note, roundOf, type StepContext } from "./stepContext";
 import { accuse, recordPeerCertificate } from "./tally";
 
-/** Records a round's first commitment. Later ones are ignored, because all of them have the same VRF output β (P5). */
+/**
+ * Records the first commitment (VRF proof) that arrives for a round. Later commitments for the round are ignored,
+ * because every valid proof gives the same VRF output β, and so selects the same proposer (P5).
+ */
 export function recordCommitment(context: StepContext, commitment: CheckedCommitment): void {
   const { current } = context.state;
   const { height, round, seat } = commitment;
@@ -63,9 +66,11 @@ function countProposal(context: StepContext, proposal: Proposal): void {
 }
 
 /**
- * Returns why the proposal is invalid, or undefined if it passes. These checks do not depend on which certificates a
- * validator has, so every honest validator gets the same result. The returned text names the signer's seat, because the
- * round's `received` field records the signer only for a proposal that passes.
+ * Returns why the proposal is invalid, or undefined if it is valid. These checks do not depend on which certificates a
+ * validator has, so every honest validator gets the same result.
+ *
+ * The returned text includes the signer's seat. A reader of the trace needs it there, because an invalid proposal is
+ * not recorded as the round's proposal (`received`).
  */
 function validateProposal(
   context: StepContext,
@@ -84,8 +89,9 @@ function validateProposal(
   if (header.round !== proposal.round)
     return `${got} of a fresh block of round ${header.round}, want ${proposal.round}`;
   if (header.proposer !== proposal.seat) return `${got} of a fresh block by seat ${header.proposer}`;
-  // This function does not compare the header's VRF proof with the commitment's proof, because one VRF output β can
-  // have several valid proofs (RFC 9381 §3.4). Block validation checks the header's proof (P20).
+  // The header and the commitment each contain a VRF proof, and the two proofs are deliberately not compared. They may
+  // differ, because one VRF output β can have several valid proofs (RFC 9381 §3.4). Block validation checks the
+  // header's proof (P20).
   return undefined;
 }
 

@@ -24,8 +24,8 @@ export function onMessage(context: StepContext, from: PeerId, message: VerifiedM
       failsDoubleSignCheck(context, message.proposal);
       return;
     case "vote":
-      // A vote for a later height cannot be counted. If this validator has signed the vote, its store has lost data
-      // (P17).
+      // A vote for a later height cannot be counted yet, but is still checked for this validator's own signature. An
+      // own vote at a height that the validator has not reached shows that its store has lost data (P17).
       if (message.vote.height > context.state.current.height) failsDoubleSignCheck(context, message.vote);
       else countVote(context, message.vote);
       return;
@@ -39,8 +39,8 @@ export function onMessage(context: StepContext, from: PeerId, message: VerifiedM
 }
 
 /**
- * P43: true if the message is for a height above the tip, and belongs to an abandoned branch of the chain. Operators
- * can abandon a branch when they restart a stuck table (a revival).
+ * P43: true if the message belongs to an abandoned branch of the chain. Operators can abandon the newest blocks when
+ * they restart a stuck table (a revival). Only a message for a height above this node's tip can count as abandoned.
  */
 export function isOfLostBranch(state: State, message: ConsensusMessage): boolean {
   switch (message.type) {

@@ -98,7 +98,7 @@ function commit(context: StepContext, seat: Seat, { commitment, mine }: RoundSta
   const { height, round, phase } = current;
   if (phase.clearing || phase.deadlinePassed || mine.hasProved) return false;
   if (committerOf(context.table, height, round) !== seat || commitment !== null) return false;
-  if (roundInEra(round) === 0 && ahead?.height === height) return false; // The early commitment is being proved.
+  if (roundInEra(round) === 0 && ahead?.height === height) return false; // The commitment was already requested early.
   editOwnRound(context, round).hasProved = true;
   emit(context, { type: "prove", height, round, seed: tip.seed });
   return true;
@@ -126,7 +126,10 @@ function propose(context: StepContext, seat: Seat, at: RoundState): boolean {
   return true;
 }
 
-/** P8: a validator attests the round's proposal, if the proposal is justified and its block is valid. */
+/**
+ * P8: a validator attests the round's proposal if the block is valid, and if the validator has the certificates of
+ * earlier rounds that permit this proposal (`isJustified`).
+ */
 function attest(context: StepContext, seat: Seat, at: RoundState): boolean {
   const { received, mine, attestCertificate } = at;
   const { current } = context.state;
@@ -142,9 +145,10 @@ function attest(context: StepContext, seat: Seat, at: RoundState): boolean {
   }
   if (!isValid(context, proposal.blockId)) return false;
   if (proposal.carriedFrom === null && !hasTimelyTimestamp(context, proposal.blockId)) return false;
-  // P38: on a table with sealed transactions, the runtime can delay the attestation, for example until this validator's
-  // decryption shares for earlier blocks are on the chain. A carried (re-proposed) block is exempt, because it may be
-  // the only block that this height can still decide.
+  // P38: on a table with sealed (encrypted) transactions, wait for the runtime's permission to attest. The runtime may
+  // withhold it, for example until this validator's decryption shares for earlier blocks are on the chain. A
+  // re-proposed ("carried") block needs no permission, because it may be the only block that this height can still
+  // decide.
   if (proposal.carriedFrom === null && awaitsDecryptionAnswers(context, proposal.blockId)) return false;
   editOwnRound(context, round).hasAttested = true;
   persist(context, { type: "attest", height, round, seat, blockId: proposal.blockId }, [proposal.blockId]);
@@ -231,9 +235,11 @@ function enterByCertificate(context: StepContext): boolean {
   const { phase } = current;
   const here = currentRound(context).attestCertificate;
   if (here === null) return false;
-  // The round has an attest certificate, but no decision. If no validator has voted to nullify, the finality votes are
-  // probably just delayed by transaction traffic, so this validator stays until both the grace period and the deadline
-  // have passed. If any validator has voted to nullify, this validator leaves the round at the earlier of those times.
+  // The round has an attest certificate, but no decision. Two timers limit the wait for finality votes: the grace
+  // period and the round's deadline.
+  // - If no validator has voted to nullify, wait for both timers. The finality votes are probably just delayed by
+  //   transaction traffic.
+  // - If any validator has voted to nullify, leave the round as soon as either timer fires.
   const isInDoubt =
     currentRound(context).mine.resolved === "nullify" || votesOf(currentRound(context), "nullify").length > 0;
   const isOver = isInDoubt ? phase.graceOver || phase.deadlinePassed : phase.graceOver && phase.deadlinePassed;
@@ -245,8 +251,9 @@ function enterByCertificate(context: StepContext): boolean {
 }
 
 /**
- * P14: when idle mode ends, enters the same round again to restart its clock. Otherwise the idle wait would count
- * against the round's deadline, and the round could be nullified.
+ * P14: when idle mode (one empty block a minute) ends, enters the current round again, which restarts the round's
+ * timers. Without the restart, the time spent idle would count against the round's deadline, and the round could time
+ * out at once.
  */
 function restartRoundAfterIdle(context: StepContext): boolean {
   const { current, idleFrom } = context.state;
@@ -273,7 +280,7 @@ function enter(
   cause: "nullified" | "attested" | "grace",
   certificate: Certificate,
 ): boolean {
-  if (eraOf(round) !== eraOf(certificate.round)) return false; // P23: a height cannot run past its era (era.ts).
+  if (eraOf(round) !== eraOf(certificate.round)) return false; // P23: all 8,192 rounds are used up (era.ts).
   shareWithPeers(context, { type: "certificate", certificate }, round, "entry"); // P13
   enterRound(context, round, cause);
   return true;
@@ -288,9 +295,10 @@ export function votingSeat(state: State): Seat | null {
 }
 
 /**
- * P8: true if this validator has the certificates that justify the proposal. A fresh block needs a nullify certificate
- * for every earlier round. A carried block needs its attest certificate, and a nullify certificate for every round
- * since.
+ * P8: true if this validator has the certificates that justify the proposal:
+ * - A new block needs a nullify certificate for every earlier round.
+ * - A re-proposed block needs the attest certificate of round `carriedFrom`, and a nullify certificate for every round
+ *   between that round and the current one.
  */
 function isJustified(context: StepContext, carriedFrom: Round | null, blockId: BlockId): boolean {
   const { current } = context.state;
@@ -299,9 +307,10 @@ function isJustified(context: StepContext, carriedFrom: Round | null, blockId: B
 }
 
 /**
- * True if every round after `after` and before `until` has a nullify certificate, or was skipped by a revival.
- * @param after the round from which a block is carried, or null for a fresh block. With null, the check covers every
- * earlier round in which the height might have been decided.
+ * True if every round between `after` and `until` (both exclusive) is nullified. A round is nullified if it has a
+ * nullify certificate, or if a revival (the agreed restart of a stuck table) has jumped over it.
+ * @param after for a re-proposed block, the round in which the block was attested. Null for a new block: the check then
+ *   covers every earlier round in which the height might have been decided.
  */
 function allNullified(state: State, after: Round | null, until: Round): boolean {
   const { height, rounds } = state.current;
@@ -356,8 +365,9 @@ function reportWhyNotAttested(context: StepContext, { received, mine, attestCert
 }
 
 /**
- * P44: if this validator is the next round's committer, it makes that round's commitment without waiting for the round
- * to begin. The commitment then travels at the same time as the nullify votes, and not after them.
+ * P44: called when this validator skips a round with a silent leader. If this validator is the next round's committer,
+ * it makes that round's commitment (VRF proof) now, before the round begins. The commitment then travels at the same
+ * time as the nullify votes, which saves one message delay.
  */
 function commitEarlyForNextRound(context: StepContext, seat: Seat): void {
   const { tip, current } = context.state;

@@ -1,7 +1,6 @@
 /**
- * Handles the responses of the runtime, which is the code that performs the rules' effects: a vote was stored, a
- * commitment was proved, or a block was built. A slot is a record in the store that holds this validator's only vote or
- * proposal for one height, round and kind. Finality and nullify votes share one slot.
+ * Handles three responses of the runtime, the code that carries out the core's effects: a vote or proposal was stored,
+ * a commitment (VRF proof) was computed, or a block was built.
  */
 import { proposerOf } from "@/lib/protocol/chain/delegation";
 import type { CheckedCommitment } from "@/lib/protocol/chain/messages";
@@ -23,8 +22,8 @@ export function onStored(context: StepContext, asked: Unsigned<SlotMessage>, mes
   const { current, seat, mode } = context.state;
   if (!sameValue(asked, message)) return standDown(context); // Another process has signed for this seat.
   if (message.height !== current.height) return;
-  // If the validator has meanwhile found that another process signs for its seat, or that its store has lost votes, it
-  // sends nothing more, not even a vote whose write had already begun (P16, P17).
+  // P16, P17: the validator may have stopped voting while the write was in progress, because another process signs for
+  // its seat or because its store has lost votes. In that case, do not send the stored message.
   if (seat === null || mode.type !== "active") return;
   editHeight(context).own = [...current.own, message];
   if (message.type === "propose") return broadcastProposal(context, message);
@@ -40,8 +39,9 @@ function broadcastProposal(context: StepContext, proposal: Extract<SlotMessage, 
   if (at.received === null) editRound(context, round).received = { proposal, from: null, statusSent: true, atMs };
   const bundle = bundleOf(context, round);
   if (bundle === null || at.commitment === null) return;
-  // Emit the "proposed" note (an event for the trace and the web UI). `recordProposal`, called below, normally does
-  // that, but skips the note for our own proposal, because this function has already set the round's `received` field.
+  // Report this validator's own proposal to the trace and the web UI. For a peer's proposal, `recordProposal` emits
+  // this note. The call to `recordProposal` below will not, because the round's `received` field has already been set
+  // above.
   const { txCount } = bundle.header;
   if (at.received === null)
     note(context, { type: "proposed", height, round, proposer: seat, blockId, carriedFrom, txCount });

@@ -12,17 +12,18 @@ import { NOTHING_BY_SEAT, type PeerState } from "./state";
 import { editState, emit, note, type StepContext } from "./stepContext";
 
 /**
- * Applies the new seat numbers. Also checks whether the new tip's certificate contains a vote by this validator that is
- * missing from this validator's store (P17). If that check makes the validator stop voting (stand down), the validator
- * takes no seat in the new set.
+ * Applies the new seat numbers after a change of the validator set. If the new tip's certificate contains a vote by
+ * this validator, also compares that vote with the validator's store (P17). A mismatch can force the validator to
+ * become an observer, and the validator then takes no seat in the new set.
  */
 export function changeSeats(context: StepContext, seating: Seating, certificate: FinalityCertificate | null): void {
   if (context.state.seat === null) {
     renumber(context, seating);
     return checkOwnVotes(context, certificate, seating.seatAtTip);
   }
-  // `checkOwnVotes` must run before `renumber`, which clears `state.revival`. The check needs the revival to tell which
-  // votes this validator is allowed to have forgotten (P43).
+  // `checkOwnVotes` must run before `renumber`, because `renumber` clears `state.revival`. After a revival (the agreed
+  // restart of a stuck table, P43), a validator is allowed to have forgotten its earlier votes. Without
+  // `state.revival`, the check would treat those votes as a new loss.
   checkOwnVotes(context, certificate, seating.seatAtTip);
   renumber(context, context.state.seat === null ? { ...seating, seat: null } : seating);
 }
@@ -50,8 +51,8 @@ function renumber(context: StepContext, { seat, peers, mayHaveVoted }: Seating):
     if (mayHaveVoted && state.mode.type !== "stopped") return enterAmnesia(context);
     return note(context, { type: "voting" });
   }
-  // P17: a validator that is recovering from lost votes starts that recovery again. Its new vote floor is safe only if
-  // it is based on the final heights that the new validator set reports.
+  // P17: if this validator is recovering from lost votes, start the recovery again. The recovery uses other validators'
+  // final heights to find a height from which voting is safe, and those reports must come from the new validator set.
   if (state.mode.type === "amnesiac") editState(context).mode = { type: "amnesiac", raising: false };
   else if (state.mode.type !== "stopped" && mustRecover) enterAmnesia(context);
 }

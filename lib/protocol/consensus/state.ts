@@ -29,7 +29,10 @@ export interface State {
   readonly tip: Tip;
   readonly tipCertificate: FinalityCertificate | null;
   readonly current: HeightState;
-  /** This validator's early commitment, which it made before the commitment's height began (P5). */
+  /**
+   * P5: a commitment (VRF proof) for the first round of a height, which this validator makes in advance, while the
+   * previous block is still becoming final. Null if there is none.
+   */
   readonly ahead: CommitmentAhead | null;
   readonly poolWaiting: number;
   /**
@@ -42,13 +45,14 @@ export interface State {
   readonly heardMs: number;
   readonly bySeat: BySeat;
   /**
-   * P44: true if this validator skips silent leaders in every round, including round 0. If false, and the table has a
-   * clearing phase, the validator waits for the deadline of round 0 so that an audience can watch that round fail.
+   * P44: if true, this validator gives up every round with a silent leader at once. If false, and rounds begin with a
+   * pause (`clearingMs` > 0, meant for teaching), the validator still waits for the deadline in round 0, so that an
+   * audience can watch that round fail.
    */
   readonly alwaysSkips: boolean;
   /**
-   * P43: the newest revival (the agreed restart of a stuck table) that this validator has promised to join, under the
-   * current validator set.
+   * P43: the newest revival (the agreed restart of a stuck table) that this validator has promised to join. A change of
+   * the validator set clears this field.
    */
   readonly revival?: Revival | undefined;
   /**
@@ -68,14 +72,17 @@ export interface BySeat {
   /** P44: the silent validators, which did not vote in a round that timed out and have not been heard from since. */
   readonly silent: readonly SilentMark[];
   /**
-   * P44: for each seat, when its silent mark was last cleared although the validator was still many blocks behind. The
-   * time is in ticks (a tick is half of `roundMs`). For a few ticks afterwards, the validator is not marked as silent
-   * again, so that it can catch up.
+   * P44: records when each formerly silent validator came back, if it was still many blocks behind at that time. For a
+   * few ticks afterwards the validator is not marked as silent again, so that it can catch up. The times are in ticks,
+   * and a tick is half of `roundMs`.
    */
   readonly returned?: ReadonlyMap<Seat, number> | undefined;
   /** P14: how long each proposer's recent blocks have taken from the proposal to the decision. */
   readonly voteMs?: ReadonlyMap<Seat, number> | undefined;
-  /** P17: the final heights that other validators have reported since this one entered `listening` or `amnesiac`. */
+  /**
+   * P17: the final height that each other validator has reported. This validator collects the reports while it waits to
+   * vote again, after a restart (mode `listening`) or after losing its stored votes (mode `amnesiac`).
+   */
   readonly reported: ReadonlyMap<Seat, Height>;
 }
 
@@ -126,7 +133,10 @@ export interface HeightState {
    * the vote with the highest round.
    */
   readonly far: ReadonlyMap<string, Vote>;
-  /** P16: the `certificateKey` of each certificate that is in the store, or is being written together with a vote. */
+  /**
+   * P16: identifies the certificates that are already in the store or are being written, so that the next vote does not
+   * store them again. Each entry is a `certificateKey`.
+   */
   readonly durable: ReadonlySet<string>;
   /** The stored votes and proposals of this seat at this height. */
   readonly own: readonly SlotMessage[];
@@ -149,8 +159,9 @@ export interface RoundPhase {
   readonly inIdleMode: boolean;
   readonly idleOver: boolean;
   /**
-   * True if the deadline timer fired so late that the browser tab must have been suspended. The deadline is extended
-   * only once for that reason, so the next deadline timer takes effect even if it is late too.
+   * True if this round's deadline was extended because the deadline timer fired very late, which suggests that the
+   * browser tab was suspended. A round gets only one such extension, so the next deadline timer counts even if it is
+   * late too.
    */
   readonly slept: boolean;
   readonly deadlinePassed: boolean;
@@ -194,15 +205,18 @@ export interface ReceivedProposal {
   readonly proposal: Proposal;
   /** The peer that sent the proposal, or null if the proposal is this validator's own. */
   readonly from: PeerId | null;
-  /** True once this validator has sent a Status to `from`, to get the certificates that justify the proposal. */
+  /**
+   * If this validator lacks the certificates that justify the proposal, it asks the peer `from` for them by sending a
+   * Status. This flag is then set, so that the validator asks only once.
+   */
   readonly statusSent: boolean;
   /** P14: when the proposal arrived or, if it is our own, when it was stored. Absent after a restart. */
   readonly atMs?: number;
 }
 
 /**
- * What this validator has done in a round. Each field is set as soon as the action's effect is emitted, so that no rule
- * repeats the action.
+ * What this validator has done in a round. Each field is set as soon as the core asks the runtime for the action, and
+ * not when the action completes. That keeps the voting rules from requesting the same action twice.
  */
 export interface OwnRound {
   readonly hasProved: boolean;
@@ -216,7 +230,8 @@ export interface BlockState {
   readonly txIds: readonly TxId[] | null;
   readonly verdict: "checking" | "valid" | Rejection;
   /**
-   * P38: set once the runtime reports that the rules for sealed transactions allow this validator to attest the block.
+   * P38: set once the runtime has permitted this validator to attest the block. Only a table with sealed (encrypted)
+   * transactions needs this permission.
    */
   readonly isAnswered?: true;
 }
@@ -225,7 +240,7 @@ export interface PeerState {
   readonly seat: Seat | null;
   /** True if the link has such low latency that processing a message takes longer than delivering it (P35). */
   readonly isNear: boolean;
-  /** If the peer is an observer, the last height at which it reported links to a quorum (P13). */
+  /** P13: for an observer, the last height at which it reported that it is connected to a quorum of validators. */
   readonly linkedAt?: Height;
   /** The number of consecutive times that this peer, as the proposer, has failed to collect the votes (P35). */
   readonly uncollected: number;
@@ -239,9 +254,9 @@ export interface PeerState {
 }
 
 /**
- * P13: the rate limit on responses to one peer's Status messages. A response has the messages that the peer lacks.
- * Beyond the limit, the peer gets at most the round's commitment. The limit applies separately to Status messages that
- * report a lower height and to those that report the current height (see `answeredAtMs`).
+ * P13: how many of one peer's Status messages this node answers per second with the messages that the peer lacks.
+ * Beyond the limit, the peer gets only the round's commitment (VRF proof), if it needs that. The limit is counted
+ * separately for Status messages from a lower height and from the current height (`answeredAtMs`).
  */
 export const STATUS_RESPONSES_PER_SECOND_MAX = 2;
 /** P23: votes are tallied up to this many rounds ahead, which bounds the memory that a height takes. */
@@ -296,8 +311,8 @@ export function finalityIn({ rounds }: HeightState): FinalityCertificate | null 
 }
 
 /**
- * This validator's certificate of the same kind, height and round as the given certificate, or null. For a finality
- * certificate at the tip's height, the result is the tip's certificate, whatever its round.
+ * Returns the certificate that this node already has for the same kind, height and round as the given certificate, or
+ * null. For a finality certificate at the tip's height, returns the tip's certificate even if the rounds differ.
  */
 export const heldCertificate = (state: State, { type, height, round }: Certificate): Certificate | null => {
   if (type === "finality" && height === state.tip.height) return state.tipCertificate;
@@ -320,9 +335,9 @@ export interface SilentMark {
    */
   readonly toldMs: number;
   /**
-   * The heights that this node has recently completed since it made this mark, oldest first. Time is counted in ticks
-   * (half of `roundMs`), and only the first height of each tick is listed. When the silent validator reports its
-   * height, this node looks that height up to see how far the validator is behind in time.
+   * The heights that this node has recently completed, each with its time, oldest first. When the silent validator
+   * reports its height, this node looks the height up here to see how far the validator is behind in time. Times are in
+   * ticks (half of `roundMs`). The list has at most one height per tick, and starts when the mark is made.
    */
   readonly passed?: readonly { readonly tick: number; readonly height: Height }[];
 }

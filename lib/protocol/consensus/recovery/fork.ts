@@ -1,8 +1,10 @@
 /**
- * P24: detects forks. Two finality certificates for different blocks at one height prove that at least 2q − n
- * validators are faulty, where q is the quorum of the n validators. The proof holds only if both certificates are from
- * the same era, because a revival (P43) that starts a new era may replace final blocks. The second certificate can
- * arrive as a message or in a peer's Status, or this node can build it from votes.
+ * P24: detects forks. A fork is two finality certificates for different blocks at one height. It proves that at least
+ * 2q − n validators are faulty, where q is the quorum of the n validators. The second certificate can arrive as a
+ * message or in a peer's Status, or this node can build it from votes.
+ *
+ * There is one exception. A revival (the agreed restart of a stuck table, P43) may replace final blocks. Such a revival
+ * jumps to a new range of round numbers, called an era. Two certificates from different eras therefore prove no fault.
  */
 
 import type { FinalityCertificate, Fork } from "@/lib/protocol/chain/certificate";
@@ -24,11 +26,14 @@ export function haltIfForked(context: StepContext, certificate: FinalityCertific
 }
 
 /**
- * P43: true if this node can ignore the certificate `theirs`, which conflicts with this node's certificate `held`. A
- * revival (the agreed restart of a stuck table) may abandon a final block, and then starts a new era of round numbers.
- * If the two certificates are from different eras, there are two cases:
- * - This node has followed the revival, and `theirs` is from before the revival. The result is true.
- * - This node has missed the revival, so `held` is for the abandoned block. The result is false, and the node halts.
+ * P43: true if a revival (the agreed restart of a stuck table) has abandoned the block of a peer's certificate,
+ * `theirs`. This node then ignores that certificate, although it conflicts with this node's own certificate, `held`.
+ *
+ * A revival that may abandon final blocks jumps to a new range of round numbers, called an era. So if the two
+ * certificates are from different eras, the older certificate is for an abandoned block:
+ * - If `theirs` is from before this node's newest era, the result is true.
+ * - Otherwise this node has missed the revival, and its own block is the abandoned one. The result is false, and the
+ *   caller halts the node.
  */
 export const isOverruled = (state: State, held: FinalityCertificate, theirs: FinalityCertificate): boolean =>
   eraOf(theirs.round) !== eraOf(held.round) && theirs.round < firstRoundOf(state);

@@ -1,9 +1,10 @@
 /**
- * P17: restart and lost memory. A restarted validator waits for the Status of other validators before it votes.
+ * P17: keeps a validator from double signing after a restart, or after it has lost its stored votes ("lost memory"). A
+ * restarted validator waits for the Status of other validators before it votes.
  *
  * If a validator receives a vote with its own signature, it compares the vote with its store:
- * - If the store lacks the vote, the validator has lost memory. It does not vote until it reaches its new vote floor, a
- *   height above every vote that it may have cast.
+ * - If the store lacks the vote, the validator has lost memory. It picks a height above every vote that it may have
+ *   cast (its new "vote floor"), and does not vote below that height.
  * - If the store contradicts the vote, another process is signing for the same seat. The validator stops voting (P16).
  */
 
@@ -16,14 +17,18 @@ import { isGivenUp, revivalAt } from "./revival";
 import { broadcastStatus } from "./status";
 
 /**
- * P17: after a validator has lost its stored votes, its new vote floor (the lowest height at which it may vote) is at
- * least this many heights above the highest final height that the other validators report.
+ * P17: a safety margin, in heights. A validator that has lost its stored votes asks the other validators for their
+ * final heights, and adds this margin to the highest one. It never votes below the resulting height (its "vote floor").
+ * `collectFinalHeight` explains why 3 is enough.
  */
 const FORGOTTEN_HEIGHTS = 3;
 
 /**
- * True if this vote or proposal is from our own seat, and our store lacks or contradicts it. Also calls `enterAmnesia`
- * if the store lacks the message, or `standDown` if the store contradicts it.
+ * Compares a received vote or proposal from this validator's own seat with what this validator has stored. Returns
+ * true, and also reacts, in two cases:
+ * - The store lacks the message. The validator starts to recover from lost votes (`enterAmnesia`).
+ * - The store holds a different message. Another process signs for the seat, so the validator stops voting
+ *   (`standDown`).
  */
 export function failsDoubleSignCheck(context: StepContext, vote: SlotMessage): boolean {
   const { seat, voteFloor, current } = context.state;
@@ -58,19 +63,24 @@ function observe(context: StepContext): void {
 }
 
 /**
- * P17: true if a validator can recover from lost memory. Recovery needs reports from a quorum (q) of other validators,
- * which is possible only with more than 3 seats.
+ * P17: true if, at a table of `n` seats, a validator can recover after it has lost its stored votes. Recovery needs
+ * reports from a quorum of validators, not counting the validator itself. With 3 seats or fewer, the others are too few
+ * to form a quorum.
  */
 export const canRecover = (n: number): boolean => n > 3;
 
 /**
- * P17: true if a change of the validator set would force this validator to repeat its recovery from lost memory. The
- * recovery sets a vote floor from the heights that one validator set reports. That floor is not safe under a later set,
- * which can decide blocks without the validators that reported. The result is true in two cases:
+ * P17: true if this validator has lost stored votes, and is not yet past the heights at which it may have cast them. If
+ * the validator set changes during that time, the validator must repeat its recovery.
+ *
+ * The recovery picks a vote floor (the lowest height at which the validator may vote) from the heights that the old set
+ * reports. A new set can decide blocks without those validators, so their reports may be too low.
+ *
+ * The result is true in two cases:
  * - The validator has raised its vote floor, and is still two or more heights below that floor.
- * - P43: the validator had lost memory before a revival (the agreed restart of a stuck table), and is not yet past the
- *   revival's height. This case counts only if a participant in the revival had voted to finalize a block at that
- *   height (`finalRound`), because that block may already have been final.
+ * - P43: the validator lost its votes before a revival (the agreed restart of a stuck table), and is not yet past the
+ *   revival's height. In addition, some participant had cast a finality vote at that height (`finalRound`), so a block
+ *   may already have been final there.
  */
 export function isAwaitingFloor({ seat, voteFloor, current, revival }: State, table: StepContext["table"]): boolean {
   const isRevived = !!revival?.wasLost && revival.finalRound !== null && current.height <= revival.height;
@@ -98,15 +108,17 @@ export function enterAmnesia(context: StepContext): void {
 }
 
 /**
- * P17, P36: true if the sender of this Status has not reached its vote floor (the lowest height at which it may vote).
- * The height in such a Status does not show how far the chain has come, because the sender may have lost its stored
- * data, and may have voted at much greater heights before.
+ * P17, P36: true if the sender of this Status may not vote yet, because it is below its vote floor (the lowest height
+ * at which it may vote). Such a sender may have lost its stored data, so the chain may be far ahead of the height that
+ * it reports.
  */
 export const isRecovering = ({ height, voteFloor }: Status): boolean => voteFloor > height;
 
 /**
- * Records the final height that another validator's Status reports. Once enough validators have reported, this ends the
- * wait after a restart (`listening`), or raises the vote floor of a validator that has lost its stored votes.
+ * Records the final height that another validator reports in its Status. This validator collects such reports in two
+ * modes:
+ * - `listening`, after a restart: enough reports let the validator vote again.
+ * - `amnesiac`, after it has lost its stored votes: enough reports tell it from which height it can safely vote.
  */
 export function noteFinalHeight(context: StepContext, seat: Seat, status: Status): void {
   const { mode, bySeat } = context.state;
@@ -119,8 +131,8 @@ export function noteFinalHeight(context: StepContext, seat: Seat, status: Status
 }
 
 /**
- * How many other validators must send a Status to end a restarted validator's wait before voting (`listening`). Any
- * f + 1 validators include an honest one.
+ * A restarted validator waits for a Status from this many other validators before it votes. The number is f + 1, so
+ * that at least one Status is from an honest validator. At a table with a single seat, the number is 0.
  */
 export const listenersNeeded = ({ n, f }: StepContext["table"]): number => Math.min(f + 1, n - 1);
 
@@ -143,12 +155,14 @@ export function endListening(context: StepContext): void {
 }
 
 /**
- * Once a quorum (q) of other validators have reported their final heights, raises the vote floor above every lost vote.
+ * Once a quorum (q) of other validators have reported their final heights, raises the vote floor (the lowest height at
+ * which this validator may vote) above every vote that it has lost.
  *
- * Suppose that this validator once voted at height h. Then a quorum had voted to finalize height h − 1, so each honest
- * member of that quorum had finalized h − 2. Any two quorums share an honest validator, so one of those honest members
- * is among the validators that reported. The highest report is therefore at least h − 2, and adding `FORGOTTEN_HEIGHTS`
- * gives a floor above h.
+ * To see why the new floor is high enough, suppose that this validator once voted at height h:
+ * 1. Block h − 1 was final by then, so a quorum had voted for it.
+ * 2. To vote at height h − 1, each honest member of that quorum must have finalized block h − 2.
+ * 3. Any two quorums share an honest validator, so at least one report is h − 2 or higher.
+ * 4. The floor is the highest report plus `FORGOTTEN_HEIGHTS` (3), and so is above h.
  */
 function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Height>): void {
   const { q } = context.table;
@@ -157,17 +171,18 @@ function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Hei
   note(context, { type: "amnesia", heard: heights.size, needed: q });
   if (!raising) return;
   const voteFloor = Math.max(context.state.voteFloor, ...heights.values()) + FORGOTTEN_HEIGHTS;
-  // Set the new floor in the state now, before the runtime has stored it. If the validator set changes during that
-  // write, the recovery must start over, because the floor is safe only for the set that reported the heights.
-  // `isAwaitingFloor` detects that case by reading the floor from the state.
+  // Put the new floor into the state now, without waiting for the runtime to store it. The validator set may change
+  // during the write, and the recovery must then start over with reports from the new set. `isAwaitingFloor` can detect
+  // that case only if the floor is already in the state.
   editState(context).voteFloor = voteFloor;
   emit(context, { type: "raiseFloor", voteFloor });
 }
 
 export function onFloorRaised(context: StepContext, voteFloor: Height): void {
   const { mode } = context.state;
-  // Do nothing if the mode changed while the vote floor was being stored. That happens if a change of the validator set
-  // has restarted the recovery, or if a revival that lets voting resume (P43) has ended the recovery.
+  // Do nothing if the recovery from lost votes was interrupted while the vote floor was being stored. For example, a
+  // change of the validator set restarts the recovery, and a revival (the agreed restart of a stuck table, P43) ends
+  // it.
   if (mode.type !== "amnesiac" || !mode.raising) return;
   editState(context).voteFloor = Math.max(voteFloor, context.state.voteFloor);
   editState(context).mode = { type: "active" };

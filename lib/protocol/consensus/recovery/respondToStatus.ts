@@ -54,16 +54,15 @@ export function respondToStatus(context: StepContext, from: PeerId, status: Stat
 /**
  * P14: adopts the peer's `idleFrom` (the first height at which idle mode is allowed) if it is higher than this node's.
  *
- * This node caps the peer's value, because the value is untrusted. The cap is `heightsUntilIdle` above the peer's
- * height or this node's height, whichever is higher. An honest peer needs no more: on activity, such as a transaction
- * or a new connection, the peer sets `idleFrom` to its own height plus `heightsUntilIdle`. A lying peer can prevent
- * idle mode, but can do no other harm.
+ * The peer's value is untrusted, so it is capped at max(peer's height, this node's height) + `heightsUntilIdle`. An
+ * honest peer never exceeds the cap, because it sets `idleFrom` to its own height + `heightsUntilIdle` whenever it sees
+ * activity. A lying peer can prevent idle mode, but can do no other harm.
  */
 function learnIdleFrom(context: StepContext, { height, idleFrom }: Status): void {
   const { current } = context.state;
   const heights = heightsUntilIdle(context.table);
-  // If the peer is far behind, count its Status as activity at this node's own height, which postpones idle mode. The
-  // code below cannot have that effect, because this node has already reached such a peer's `idleFrom`.
+  // A Status from a peer that is far behind counts as activity, and postpones idle mode. Merely adopting that peer's
+  // `idleFrom`, as the code below does, would postpone nothing, because this node has already reached that height.
   if (height + heights <= current.height) postponeIdle(context, current.height);
   const believed = Math.min(idleFrom, Math.max(height, current.height) + heights);
   // The capped value can be lower than this node's `idleFrom`, which must not decrease.
@@ -71,9 +70,11 @@ function learnIdleFrom(context: StepContext, { height, idleFrom }: Status): void
 }
 
 /**
- * Returns true if the rate limit allows a response to this peer's Status, and then counts that response. Status
- * messages of a lower height (`behind`) and of the current height (`level`) have separate limits, so that a peer that
- * has just caught up still gets the messages that it missed at the current height.
+ * Applies the rate limit on responses to a peer's Status. If a response is allowed, counts it and returns true.
+ *
+ * There are two separate limits: one while the peer is at a lower height (`behind`), and one while it is at this node's
+ * height (`level`). A peer that used up the first limit to catch up can thus still get the messages of the current
+ * height.
  */
 function mayRespond(context: StepContext, id: PeerId, peer: PeerState, kind: keyof PeerState["answeredAtMs"]): boolean {
   const { monotonicMs } = context.now;
@@ -85,14 +86,15 @@ function mayRespond(context: StepContext, id: PeerId, peer: PeerState, kind: key
 
 function respond(context: StepContext, to: PeerId, status: Status): void {
   const { current, tipCertificate } = context.state;
-  // P43: if the peer's tip is from an earlier era (range of rounds) than this node's tip, a revival lies between the
-  // two tips. That revival may have abandoned the peer's tip. So send this node's finality certificate for the height
-  // of the peer's tip, which shows the peer whether the two chains differ there.
+  // P43: check whether the peer has missed a revival (the agreed restart of a stuck table) that may have abandoned the
+  // peer's tip. Such a revival jumps to a new range of round numbers (an era), so the peer's tip is then from an
+  // earlier era than this node's tip. In that case, send this node's finality certificate for the height of the peer's
+  // tip. The peer can then see whether it has a different block there.
   if (status.tipCertificate !== null && status.tipCertificate.round < eraStart(tipCertificate?.round ?? 0))
     emit(context, { type: "serveDecision", peer: to, height: status.height - 1 });
   if (status.height < current.height) return emit(context, { type: "serveDecision", peer: to, height: status.height });
-  // This node may know that the block is final and still lack its transactions. The peer gets the certificate anyway,
-  // because the peer may have the transactions (P12).
+  // P12: if this height has a finality certificate, send it, even if this node is still waiting for the block's
+  // transactions. The peer may already have the transactions, and can then finish the height.
   if (current.decision !== null)
     emit(context, { type: "send", to, message: { type: "certificate", certificate: current.decision.certificate } });
   const attested = latestAttested(context.state);
@@ -102,8 +104,9 @@ function respond(context: StepContext, to: PeerId, status: Status): void {
     if (at.nullifyCertificate !== null && !bitmapHas(status.nullified, roundInEra(round)))
       emit(context, { type: "send", to, message: { type: "certificate", certificate: at.nullifyCertificate } });
   sendRound(context, to, status.round, status.seen);
-  // Also send the proposal of this node's round, because the certificates sent above will move the peer into that
-  // round. Otherwise the peer would have to ask with another Status, which the rate limit might leave unanswered.
+  // If the peer is in an earlier round, the certificates sent above will move it into this node's round. So send that
+  // round's proposal too. Without it, the peer would have to send a second Status, and the rate limit might block the
+  // response.
   if (status.round < current.round) sendRound(context, to, current.round, NOTHING_SEEN);
   // P5: if this validator has already broadcast its commitment for the next height (`ahead`), it sends that commitment
   // again, because the peer may not have been connected at the time of the broadcast.
@@ -115,8 +118,8 @@ function respond(context: StepContext, to: PeerId, status: Status): void {
 const NOTHING_SEEN = { commitment: false, proposal: false };
 
 /**
- * If this node has the round's proposal and the peer has not seen it, sends the proposal, which includes the
- * commitment. Otherwise, if this node has the commitment and the peer has not seen that, sends the commitment alone.
+ * Sends the round's proposal, if this node has it and the peer has not seen it. A proposal includes the round's
+ * commitment (VRF proof). If no proposal is sent and the peer has not seen the commitment, sends the commitment alone.
  */
 function sendRound(
   context: StepContext,
@@ -136,9 +139,11 @@ function sendCommitment(context: StepContext, to: PeerId, round: Round): void {
 
 /**
  * Sends the votes that the peer may lack:
- * - This validator's own votes, of the peer's round and of every round that the peer has not reported as nullified.
- * - Other validators' votes of the peer's round, once this validator is in a later round or its round has timed out.
- *   Two validators without a link get each other's votes only in this way (P26).
+ * - This validator's own votes. Votes of rounds other than the peer's current round are left out if the peer already
+ *   has the round's nullify certificate.
+ * - Other validators' votes of the peer's current round. These are forwarded only if this validator is in a later
+ *   round, or if its own round has timed out. Forwarding is the only way for two validators without a direct connection
+ *   to get each other's votes (P26).
  */
 function sendVotes(context: StepContext, to: PeerId, { round, nullified, seen }: Status): void {
   const { current } = context.state;

@@ -37,7 +37,11 @@ export interface Durable {
   readonly certificates: readonly Certificate[];
   readonly blocks: readonly BuiltBlock[];
   readonly poolWaiting: number;
-  /** False if this process started the chain. The validator then votes at once, unless `mustHearOthers` is set. */
+  /**
+   * True if the node has run before. False only at the first start, directly after the genesis was signed. At a first
+   * start the validator does not wait for the Status of other validators before it votes, unless `mustHearOthers` is
+   * set.
+   */
   readonly restarted: boolean;
   /**
    * P36: true if the validator's keys come from a key file, and the validator has no final block yet. The validator
@@ -46,7 +50,10 @@ export interface Durable {
    */
   readonly mustHearOthers?: boolean;
   readonly revival?: Revival | undefined;
-  /** P44: if true, the validator skips silent leaders in round 0 even at a table with a clearing phase. */
+  /**
+   * P44: if true, the validator gives up every round with a silent leader at once. If false, and rounds begin with a
+   * pause (`clearingMs` > 0, meant for teaching), the validator still waits for the deadline in round 0.
+   */
   readonly alwaysSkips?: boolean;
 }
 
@@ -61,8 +68,8 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
     voteFloor: Math.max(durable.voteFloor, height),
     tip: durable.tip,
     tipCertificate: durable.tipCertificate,
-    // Start no lower than the round of this validator's newest stored vote. Votes too far ahead of the current round
-    // are not counted (P23), and `recall` below must count every stored vote.
+    // Start in the round of this validator's newest stored vote, or later. The function `recall` (below) tallies the
+    // stored votes again, and the tally does not count votes that are too far ahead of the current round (P23).
     current: {
       ...emptyHeight(height, 0),
       round: Math.max(eraStart(durable.tipCertificate?.round ?? 0), highestRound(own)),

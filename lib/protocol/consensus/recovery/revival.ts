@@ -1,8 +1,8 @@
 /**
- * P43: how a revival changes the voting rules. A revival is the agreed restart of a table whose validators have lost
- * too many stored votes to form a quorum. The participants jump to a round in which no validator can have voted, so
- * that validators that have lost memory may vote again. The protocol for agreeing on that round is in
- * lib/validator/machine/requests/reviving.ts.
+ * P43: how a revival changes the voting rules. A revival is the agreed restart of a table that cannot form a quorum,
+ * because too many of its validators have lost their stored votes. The participants jump to a round in which no
+ * validator can have voted yet. In that round they can all vote without contradicting a forgotten vote. The protocol
+ * for agreeing on the round is in lib/validator/machine/requests/reviving.ts.
  */
 
 import type { AttestationCertificate, Certificate } from "@/lib/protocol/chain/certificate";
@@ -13,9 +13,10 @@ import { highestAttested, type State } from "@/lib/protocol/consensus/state";
 import { editHeight, editRound, editState, note, type StepContext } from "@/lib/protocol/consensus/stepContext";
 
 /**
- * The revival that applies at this height, if any. A revival always applies at `revival.height`. If a participant had
- * voted to finalize a block there (`finalRound`), that block may have become final. Validators may then have cast and
- * forgotten votes at the next height, so the revival applies there too.
+ * Returns the revival (the agreed restart of a stuck table) if its rules apply at `height`. They apply:
+ * - At `revival.height`, always.
+ * - At the next height, if a participant had cast a finality vote at `revival.height` (`finalRound` is set). The block
+ *   may then have become final, so validators may have voted at the next height too, and lost those votes.
  */
 export function revivalAt({ revival }: Pick<State, "revival">, height: Height): Revival | undefined {
   if (revival === undefined) return undefined;
@@ -25,11 +26,12 @@ export function revivalAt({ revival }: Pick<State, "revival">, height: Height): 
 }
 
 /**
- * The first round of the newest era that this node knows of. An era is a range of round numbers. A revival starts a new
- * era if final blocks may be lost in it. The node knows of an era from any of three rounds:
- * - its current round
- * - the round in which a revival has resumed voting
- * - the round that has decided the current height
+ * Returns the first round of the newest era that this node knows of. An era is a range of 8,192 round numbers. When a
+ * revival may abandon final blocks, it jumps to a new era. The newest era is the one that contains the highest of these
+ * rounds:
+ * - this node's current round
+ * - the round in which voting has resumed after a revival
+ * - the round of the current height's finality certificate
  */
 export function firstRoundOf(state: State): Round {
   const { height, round, decision } = state.current;
@@ -38,8 +40,9 @@ export function firstRoundOf(state: State): Round {
 }
 
 /**
- * True if a message belongs to a branch of the chain that a revival has abandoned. Such a message is for a height above
- * the tip, and its round lies before the newest era that this node knows of (see `firstRoundOf`).
+ * True if a message belongs to a branch of the chain that a revival has abandoned. Such a revival jumps to a new range
+ * of round numbers (an era). So a message is abandoned if it is for a height above the tip, and its round is below the
+ * start of the newest era (`firstRoundOf`).
  */
 export const isGivenUp = (state: State, { height, round }: { readonly height: Height; readonly round: Round }) =>
   height >= state.current.height && round < firstRoundOf(state);
@@ -53,9 +56,10 @@ export const isCertificateGivenUp = (state: State, certificate: Certificate): bo
   isGivenUp(state, certificate) && !(certificate.type === "attest" && certificate.height === state.revival?.height);
 
 /**
- * Forgets the current height's decision if that decision is from an earlier era (range of round numbers) than `round`.
- * A later era means that a revival has taken place, and every copy of the decided block may be lost. The decision stays
- * only if this node has the block and is already storing it.
+ * Forgets the current height's finality certificate if a revival may have abandoned its block. That is the case if
+ * `round` is in a later era (range of round numbers) than the certificate, because only a revival starts a new era. The
+ * block may no longer exist anywhere, so this node must stop waiting for it. If this node already has the block and is
+ * storing it, the function does nothing.
  */
 export function dropEarlierDecision(context: StepContext, round: Round): void {
   const { decision, rounds } = context.state.current;
@@ -65,7 +69,10 @@ export function dropEarlierDecision(context: StepContext, round: Round): void {
     if (finalityCertificate !== null) editRound(context, at).finalityCertificate = null;
 }
 
-/** True if a revival has skipped this round of the current height, so it counts as nullified without a certificate. */
+/**
+ * True if a revival has jumped over this round of the current height. Such a round counts as nullified, although it has
+ * no nullify certificate.
+ */
 export function isSkipped(state: State, round: Round): boolean {
   const { height } = state.current;
   const revival = revivalAt(state, height);

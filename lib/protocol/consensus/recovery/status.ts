@@ -22,8 +22,9 @@ export function spreadStatus(context: StepContext, occasion: Occasion): void {
 }
 
 /**
- * P44: sends a Status to each silent validator that no longer gets broadcasts (see `followsBySync`), so that it can
- * catch up by block sync. Each such validator gets at most one Status per half of `roundMs`.
+ * P44: sends a Status to each validator that has been silent for so long that this node no longer broadcasts to it
+ * (`followsBySync`). The Status tells that validator to catch up by block sync. Each such validator gets at most one
+ * Status every `roundMs` / 2.
  */
 export function notifySilent(context: StepContext): void {
   const { table, state, now } = context;

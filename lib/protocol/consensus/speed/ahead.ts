@@ -31,8 +31,8 @@ export function commitEarlyForNextHeight(context: StepContext, { height, round, 
 }
 
 /**
- * Called when a height begins. If the early commitment for that height is proved and still valid, records it as the
- * commitment of the height's first round.
+ * Called when a height begins. This validator may have computed the commitment (VRF proof) for the height's first round
+ * in advance. If so, and if the commitment is still valid, this function records it as that round's commitment.
  */
 export function takeAhead(context: StepContext): void {
   const { ahead, current } = context.state;
@@ -42,20 +42,21 @@ export function takeAhead(context: StepContext): void {
 }
 
 /**
- * True if an early commitment is still valid now that the previous block is final. The seed must match, and this
- * validator must still have the same seat and be the committer.
+ * Checks a commitment (VRF proof) that this validator made before the previous block was final. The commitment is still
+ * valid if the final block has the expected seed, and this validator still has the same seat and is still the
+ * committer.
  *
- * The seed alone is not enough, because two blocks of one round have the same seed. So an unexpected block may have
- * become final with the expected seed, and may have changed the validator set (P28).
+ * Checking the seed is not enough, because two blocks of one round have the same seed. A different block of that round
+ * may have become final, and may have changed the validator set (P28).
  */
 const holds = ({ state, table }: StepContext, seed: Seed, { height, seat }: CheckedCommitment): boolean =>
   seed === state.tip.seed && seat === state.seat && seat === committerOf(table, height, 0);
 
 /**
- * Handles each commitment that the runtime has proved, and returns true if the commitment may be sent. An early
- * commitment needs more care:
- * - If its height has not begun yet, it is saved in `state.ahead`, and may be sent.
- * - If its height has begun, it may be sent only if it is still valid after the block that became final (`holds`).
+ * Returns true if a commitment (VRF proof) that the runtime has just computed may be sent. An ordinary commitment may
+ * always be sent. For an early commitment, which was requested before its height began, there are two cases:
+ * - The height has still not begun. The commitment is saved in `state.ahead`, and may be sent.
+ * - The height has begun meanwhile. The commitment may be sent only if it fits the block that became final (`holds`).
  */
 export function settleEarlyCommitment(context: StepContext, commitment: CheckedCommitment): boolean {
   const { ahead, current } = context.state;

@@ -32,13 +32,17 @@ const HEARD_MS = 20_000;
 
 /**
  * If a proposer fails to collect the votes this many times in a row, this validator broadcasts its votes in that
- * proposer's rounds. Without the limit, the failures could go on forever. Each end of a link measures the latency
- * itself, so the proposer may find no low-latency link although this validator does. Such a proposer never collects.
+ * proposer's rounds.
+ *
+ * The limit is needed because a proposer may never collect votes. A proposer collects only if it measures a low latency
+ * to some validator. Each end of a link measures the latency separately, so this validator may consider the link fast
+ * while the proposer considers it slow.
  */
 const UNCOLLECTED_MAX = 3;
 /**
- * A proposer that reached `UNCOLLECTED_MAX` gets another chance after this delay, because it may only have been busy.
- * Without the retry, a table would stay slow after an overload.
+ * After a proposer has failed to collect the votes `UNCOLLECTED_MAX` times, this validator waits this long and then
+ * tries that proposer again. The proposer may only have been busy. Without the retry, a table would keep broadcasting
+ * every vote, and stay slow, after an overload has ended.
  */
 const RETRY_MS = 60_000;
 
@@ -82,8 +86,10 @@ export function voteToAll(context: StepContext): void {
 }
 
 /**
- * Records whether the proposer collected the votes in time. Any other peer that has failed `UNCOLLECTED_MAX` times as
- * the proposer gets another chance once `RETRY_MS` has passed. Called when a height is decided.
+ * Updates each peer's count of failures to collect votes (`uncollected`). Called when a height is decided.
+ * - The proposer's count goes up by one if it did not collect the votes in time, and is reset to 0 if it did.
+ * - If another peer's count has been at `UNCOLLECTED_MAX` for `RETRY_MS`, the count goes down by one, which gives that
+ *   peer another try.
  */
 export function judgeCollector(context: StepContext): void {
   const { current, peers } = context.state;
@@ -98,9 +104,10 @@ export function judgeCollector(context: StepContext): void {
 }
 
 /**
- * Broadcasts a certificate that this validator has built from votes. Does so only if this validator is the round's
- * proposer, and has a low-latency link (`isNear`) to at least one other validator. Even that one validator may depend
- * on the certificate: if it has low-latency links to a whole quorum, it sends its votes only to the proposer.
+ * Broadcasts a certificate that this validator has built from votes, if other validators may be waiting for it. That is
+ * the case if this validator is the round's proposer, and has a low-latency link (`isNear`) to at least one other
+ * validator. One such link is enough, because the validator at its other end may have sent its votes only to the
+ * proposer.
  */
 export function sendCertificate(context: StepContext, certificate: Certificate): void {
   const { state, table } = context;
@@ -119,12 +126,13 @@ const collectorOf = ({ state, table }: StepContext, { received }: RoundState): P
 /**
  * Returns where this validator sends its votes in a round with this proposer:
  * - "own": nowhere, because this validator is the proposer and collects the votes itself.
- * - A peer ID: only to the proposer. That requires a low-latency link to the proposer (`isNear`), and fewer than
- *   `UNCOLLECTED_MAX` failures of the proposer to collect votes.
+ * - A peer ID: only to the proposer. That requires a low-latency link to the proposer (`isNear`), and that the proposer
+ *   has failed to collect votes fewer than `UNCOLLECTED_MAX` times in a row.
  * - null: to all peers.
  *
- * The result is always null unless this validator and its low-latency peers form a quorum. Otherwise the proposer would
- * need votes from distant validators, which would then wait a whole round trip for each certificate.
+ * The first two results also require that this validator and its low-latency peers form a quorum. If a quorum needs
+ * distant validators, collection is slower than broadcasting, because those validators wait a whole round trip to the
+ * proposer for each certificate.
  */
 function collectorAt({ seat, peers }: State, table: ChainConfig, proposer: Seat): PeerId | "own" | null {
   if (!mayBeCollected(table.n, table.params.roundMs)) return null;

@@ -28,8 +28,8 @@ export function awaitedLeader(table: ChainConfig, { current }: State): Seat | nu
 }
 
 /**
- * The silent mark of the leader that the current round is waiting for, if that leader has one. Always undefined in idle
- * mode and from round `SKIPPED_ROUNDS_MAX` on, because those rounds are never skipped.
+ * If the current round is waiting for a leader that is marked as silent, returns that leader's mark. Returns undefined
+ * in idle mode and from round `SKIPPED_ROUNDS_MAX` on, because those rounds are never skipped.
  */
 export function awaitedMark(table: ChainConfig, state: State): SilentMark | undefined {
   const { current } = state;
@@ -41,8 +41,9 @@ export function awaitedMark(table: ChainConfig, state: State): SilentMark | unde
 }
 
 /**
- * True if this validator skips silent leaders in round 0 too. A table with a clearing phase (a pause at the start of
- * each round) is meant for teaching, and waits for the deadline of round 0, unless the runtime has set `alwaysSkips`.
+ * True if this validator gives up round 0 at once when the round's leader is silent, as it does in later rounds. False
+ * at a table that is meant for teaching, where the audience should see round 0 time out. A table counts as such if its
+ * rounds begin with a pause (`clearingMs` > 0). The runtime can force the result to true with `alwaysSkips`.
  */
 const isForSpeed = ({ params }: ChainConfig, { alwaysSkips }: State): boolean => alwaysSkips || params.clearingMs === 0;
 
@@ -50,8 +51,8 @@ const isForSpeed = ({ params }: ChainConfig, { alwaysSkips }: State): boolean =>
 export function isSkippingSilentLeader(table: ChainConfig, state: State): boolean {
   const { round, phase, enteredAtMs } = state.current;
   const mark = awaitedMark(table, state);
-  // If the leader got its silent mark just now, when the previous round failed, the leader's vote may merely be late.
-  // This validator then waits for the end of the clearing phase, so that the vote can arrive and remove the mark.
+  // If the leader was marked as silent only when the previous round failed, its vote may merely be late. So do not skip
+  // until this round's opening pause (the clearing phase) is over. If the vote arrives by then, it removes the mark.
   if (mark === undefined || (phase.clearing && mark.markedMs >= enteredAtMs)) return false;
   return roundInEra(round) > 0 || isForSpeed(table, state);
 }
@@ -80,11 +81,12 @@ function missedLeader(context: StepContext): Seat | null {
 }
 
 /**
- * If a leader was marked as silent at this height, also marks every other validator that has not voted at this height.
- * Without these marks, if several validators went offline together, the table would wait for a whole timeout for each
- * of them. An observer makes no such marks, because it sees too few votes.
+ * Marks as silent every validator that has not voted at this height. Does so only if a leader has already been marked
+ * at this height. If several validators go offline together, the table then waits for one timeout, and not for one
+ * timeout per validator. An observer does nothing here, because it sees too few votes.
  *
- * Call when a clearing phase ends, because by then every running validator has had time to vote in the failed round.
+ * Call when a round's opening pause (the clearing phase) ends. By then, every running validator has had time to vote in
+ * the previous, failed round.
  */
 export function markAbsent(context: StepContext): void {
   const { table, state } = context;
@@ -96,9 +98,9 @@ export function markAbsent(context: StepContext): void {
 /**
  * True if this validator has marked a seat as silent at the current height.
  *
- * `markAbsent`, which marks the validators that have not voted, runs only after such a new mark. If a leader's mark is
- * from an earlier height, the leader's round is skipped at once, and often ends before the slowest running validator
- * has voted. If `markAbsent` ran after those rounds too, it would mark that slow validator each time.
+ * `markAbsent` requires this before it marks all validators that have not voted. A mark from an earlier height is not
+ * enough: a leader with such a mark has its round skipped at once, often before the slowest running validator has
+ * voted. `markAbsent` would then wrongly mark that slow validator after every skipped round.
  */
 const hasNewMark = ({ bySeat, current }: State): boolean =>
   bySeat.silent.some(({ height }) => height === current.height);
@@ -111,9 +113,9 @@ const hasVoted = ({ current }: State, seat: Seat): boolean =>
 function addMark(context: StepContext, seat: Seat, round: Round): void {
   const { bySeat, current } = context.state;
   if (bySeat.silent.some((each) => each.seat === seat)) return;
-  // Do not mark a validator whose last mark was cleared at most `LAG_TICKS_MAX` ticks ago, while it was still catching
-  // up. That validator needs time to reach the tip. With a new mark, this node would stop waiting for it, and it would
-  // fall behind again. `returned` holds the tick (a unit of half `roundMs`) at which the mark was cleared.
+  // Give a validator that has just come back time to catch up before marking it again. With a new mark, this node would
+  // stop waiting for the validator, which would then fall behind again. `returned` records when the validator came
+  // back, in ticks (a tick is half of `roundMs`).
   if (tickOf(context) - (bySeat.returned?.get(seat) ?? -Infinity) <= LAG_TICKS_MAX) return;
   const [height, nowMs] = [current.height, context.now.monotonicMs];
   changeBySeat(context, { silent: [...bySeat.silent, { seat, height, markedMs: nowMs, toldMs: nowMs }] });
@@ -121,20 +123,20 @@ function addMark(context: StepContext, seat: Seat, round: Round): void {
 }
 
 /**
- * Emits a `skipped` note (an event for the trace and the web UI) if the round was nullified early because its leader
- * is silent. Call when the current round gets its nullify certificate.
+ * Tells the trace and the web UI that the current round was skipped because its leader is silent. Call when the round
+ * gets its nullify certificate.
  *
- * The cutoff for "early" is halfway between the end of the clearing phase and the deadline. If the certificate arrives
- * after the cutoff, the round counts as failed and gets no note, because the delay shows that too few validators
- * skipped the round.
+ * A round counts as skipped only if the certificate arrives early: before the midpoint between the end of the clearing
+ * phase and the deadline. A later certificate shows that too few validators skipped the round, so the round counts as
+ * an ordinary failure.
  */
 export function noteSkipped(context: StepContext, deadlineMs: number): void {
   const { table, state, now } = context;
   const { height, round, enteredAtMs } = state.current;
   if (now.monotonicMs - enteredAtMs >= (table.params.clearingMs + deadlineMs) / 2) return;
-  // The round also counts as skipped if only other nodes have marked its leader so far. That can happen because each
-  // node marks the validators that have not voted when its own clearing phase ends (`markAbsent`), and some nodes reach
-  // that point sooner.
+  // The other validators may have skipped the round before this node has marked its leader as silent. Each node makes
+  // such marks when its own clearing phase ends (`markAbsent`), and some nodes get there sooner. `missed` is the leader
+  // in that case, so that the round is still reported as skipped.
   const missed = table.params.clearingMs > 0 && hasNewMark(state) ? missedLeader(context) : null;
   const seat = awaitedMark(table, state)?.seat ?? (missed !== null && !hasVoted(state, missed) ? missed : null);
   if (seat !== null) note(context, { type: "skipped", height, round, seat });
@@ -154,18 +156,16 @@ export function unmarkSilent(context: StepContext, seat: Seat): void {
   note(context, { type: "heardAgain", seat });
 }
 
-/**
- * If a silent validator's Status shows that it is at most this many heights behind this node, the validator no longer
- * counts as silent, however long those heights took (see `noteLag`).
- */
+/** A validator stops counting as silent when its Status shows that it is at most this many heights behind this node. */
 const LAG_MAX = 16;
 /**
- * If a silent validator's Status reports a height that this node completed at most this many ticks ago, the validator
- * no longer counts as silent, even if it is more than `LAG_MAX` heights behind. A tick is half of `roundMs`.
+ * A validator stops counting as silent when it is only a short time behind, even if that is more than `LAG_MAX`
+ * heights. Its Status must report a height that this node completed at most this many ticks ago. A tick is half of
+ * `roundMs`.
  *
- * A block sync and the Status after it take time, so the reported height is two round trips old when it arrives. Four
- * ticks allow for two round trips of up to `roundMs` each. A validator with a longer round trip could not meet a
- * deadline as a leader anyway.
+ * The limit is 4 ticks because the reported height is two round trips old when it arrives: the validator first syncs
+ * blocks, and then sends its Status. Each round trip may take up to `roundMs`. A validator with a longer round trip
+ * could not meet a deadline as a leader anyway.
  */
 const LAG_TICKS_MAX = 4;
 
@@ -192,11 +192,11 @@ export function notePassed(context: StepContext): void {
 }
 
 /**
- * Clears a validator's silent mark if its Status shows that it is not far behind, so that this node waits for that
- * validator again (invariant L20). Call for each Status of a validator that may vote.
+ * Clears a validator's silent mark if its Status shows that it is not far behind. This node then waits for that
+ * validator again when it leads a round (invariant L20). Call for each Status of a validator that may vote.
  *
- * A vote clears the mark too, but that does not help a distant or slow validator. Its peers do not wait for it while it
- * is marked, so they have left each height before its votes for that height arrive.
+ * A vote clears the mark too, but a distant or slow validator could not get rid of its mark by voting. Its peers do not
+ * wait for a marked validator, so its votes always arrive after they have moved on to the next height.
  */
 export function noteLag(context: StepContext, seat: Seat, height: Height): void {
   const { bySeat, current } = context.state;
@@ -209,10 +209,10 @@ export function noteLag(context: StepContext, seat: Seat, height: Height): void 
 }
 
 /**
- * Broadcasts to a silent validator stop only after it has been marked for more than this many heights, and for at least
- * `roundMs`. A round trip takes less than `roundMs`, so a validator that was marked by mistake is heard in time. If the
- * broadcasts stopped sooner, a distant validator would have to sync before each round that it leads, and would miss the
- * deadline.
+ * This node stops broadcasting to a silent validator once the validator has been marked for more than this many
+ * heights, and for at least `roundMs`. The delay protects a validator that was marked by mistake: a round trip takes
+ * less than `roundMs`, so its next vote arrives first and clears the mark. Without the delay, a distant validator would
+ * have to sync before each round that it leads, and would miss the deadline.
  */
 const LIVE_HEIGHTS = 4;
 
