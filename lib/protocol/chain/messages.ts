@@ -28,10 +28,7 @@ export interface ProposalBundle<C extends Commitment = Commitment> {
   readonly txIds: readonly TxId[];
   /** The VRF proof ("commitment") of the proposal's round. Its output selected the proposer. */
   readonly commitment: C;
-  /**
-   * If the block is re-proposed from an earlier round (`proposal.carriedFrom`), the quorum of attestations (prevotes)
-   * that it got in that round. Null for a new block.
-   */
+  /** For a re-proposed block, its attestation certificate from round `proposal.carriedFrom`. Null for a new block. */
   readonly attestation: AttestationCertificate | null;
   /**
    * Certificates that prove that earlier rounds of this height have failed. For a new block, they cover all earlier

@@ -45,9 +45,9 @@ export interface State {
   readonly heardMs: number;
   readonly bySeat: BySeat;
   /**
-   * P44: if true, this validator gives up every round with a silent leader at once. If false, and rounds begin with a
-   * pause (`clearingMs` > 0, meant for teaching), the validator still waits for the deadline in round 0, so that an
-   * audience can watch that round fail.
+   * P44: if true, this validator skips every round whose leader is silent, even at a table for teaching. Such a table
+   * has `clearingMs` > 0. Its validators normally wait for the deadline in round 0, so that an audience can watch that
+   * round fail.
    */
   readonly alwaysSkips: boolean;
   /**
@@ -72,9 +72,9 @@ export interface BySeat {
   /** P44: the silent validators, which did not vote in a round that timed out and have not been heard from since. */
   readonly silent: readonly SilentMark[];
   /**
-   * P44: records when each formerly silent validator came back, if it was still many blocks behind at that time. For a
-   * few ticks afterwards the validator is not marked as silent again, so that it can catch up. The times are in ticks,
-   * and a tick is half of `roundMs`.
+   * P44: the tick at which each formerly silent validator came back. A tick is half of `roundMs`. Only validators that
+   * came back many blocks behind are listed. They cannot be marked as silent again for a few ticks, so that they can
+   * catch up.
    */
   readonly returned?: ReadonlyMap<Seat, number> | undefined;
   /** P14: how long each proposer's recent blocks have taken from the proposal to the decision. */
@@ -206,8 +206,8 @@ export interface ReceivedProposal {
   /** The peer that sent the proposal, or null if the proposal is this validator's own. */
   readonly from: PeerId | null;
   /**
-   * If this validator lacks the certificates that justify the proposal, it asks the peer `from` for them by sending a
-   * Status. This flag is then set, so that the validator asks only once.
+   * True once this validator has asked the peer `from` for the certificates that justify the proposal. It asks at most
+   * once, by sending a Status. The flag starts as true if the proposal is this validator's own.
    */
   readonly statusSent: boolean;
   /** P14: when the proposal arrived or, if it is our own, when it was stored. Absent after a restart. */
@@ -247,16 +247,16 @@ export interface PeerState {
   /** When `uncollected` last changed, on the monotonic clock. */
   readonly uncollectedMs: number;
   /**
-   * The times of this validator's recent responses to the peer's Status messages, newest last. `behind` is for a Status
-   * that reports a lower height, and `level` is for a Status that reports the current height.
+   * When this validator recently responded to the peer's Status messages, newest last. `behind` covers the messages
+   * from a lower height, and `level` covers those from the current height.
    */
   readonly answeredAtMs: Readonly<Record<"behind" | "level", readonly number[]>>;
 }
 
 /**
- * P13: how many of one peer's Status messages this node answers per second with the messages that the peer lacks.
- * Beyond the limit, the peer gets only the round's commitment (VRF proof), if it needs that. The limit is counted
- * separately for Status messages from a lower height and from the current height (`answeredAtMs`).
+ * P13: the most Status messages per second and peer that get a full response. A Status beyond the limit gets at most
+ * the round's commitment. Status messages from a lower height and from the current height are counted separately
+ * (`answeredAtMs`).
  */
 export const STATUS_RESPONSES_PER_SECOND_MAX = 2;
 /** P23: votes are tallied up to this many rounds ahead, which bounds the memory that a height takes. */
@@ -335,9 +335,9 @@ export interface SilentMark {
    */
   readonly toldMs: number;
   /**
-   * The heights that this node has recently completed, each with its time, oldest first. When the silent validator
-   * reports its height, this node looks the height up here to see how far the validator is behind in time. Times are in
-   * ticks (half of `roundMs`). The list has at most one height per tick, and starts when the mark is made.
+   * The heights that this node has recently completed, oldest first. They show how far behind in time the silent
+   * validator is when it reports its height. Time is measured in ticks, and a tick is half of `roundMs`. The list
+   * starts empty with the mark, and gains at most one height per tick.
    */
   readonly passed?: readonly { readonly tick: number; readonly height: Height }[];
 }

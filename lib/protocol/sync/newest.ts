@@ -18,11 +18,11 @@ const NEWEST_MAX = 24;
 const NEWEST_PAUSE_MS = 2_000;
 
 /**
- * Returns the request for the newest blocks, if one is due. Call this before `requestsDue`, which may give every idle
- * peer a request, and so leave no peer to ask.
+ * Returns the request for the newest blocks, if one is due. Call this before `requestsDue`, which may leave no idle
+ * peer to ask.
  *
- * The request goes to one peer, and ends at the height that this peer claims to have. Other peers' claims do not affect
- * that height, so a peer that lies about its height cannot spoil a request to another peer.
+ * The request goes to one peer, and ends at the height that this peer claims to have. A peer that lies about its height
+ * therefore cannot spoil a request to another peer.
  */
 export function newestDue(sync: Sync, tipHeight: Height, nowMs: number): readonly Due[] {
   if (sync.heads.size === 0) return []; // Fast path for the usual case.

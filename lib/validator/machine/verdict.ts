@@ -68,8 +68,8 @@ export const unadmitted = (rejection: Rejection): Verdict => ({
 });
 
 /**
- * P33: returns the height that the sender claims to have finalized, or null if the sender is not ahead of this node.
- * The claim is unverified, because the message may be signed by a newer validator set that this node does not know yet.
+ * P33: returns the height that the sender claims to have finalized. The claim is unverified. Returns null if the sender
+ * is not ahead of this node, or if the table's validator set is fixed.
  */
 function claimedHeight({ table, core }: NodeState, message: WireMessage): Height | null {
   if (!isChanging(table)) return null;
@@ -105,11 +105,10 @@ export const isMadeAhead = (message: WireMessage): boolean =>
 /**
  * P33: true if an honest peer may have based this message on a former validator set. The peer is then not blamed if the
  * message fails a check. There are two cases:
- * 1. The message is the round-0 commitment (VRF random value) for the first height of the current set. The peer
- *    computes it before the parent block is final. The peer may have expected another parent block, one that keeps the
- *    former set.
- * 2. The message is evidence of double signing, for a height after the chain's first set change. The peer may have
- *    checked the evidence before it reached that height, and so against an earlier set.
+ * 1. The round-0 commitment for the first height of the current set. The peer computes the commitment before the parent
+ *    block is final, so it may not have known that the set would change.
+ * 2. Evidence of double signing at any height since the chain's first set change. A peer that had not reached that
+ *    height may have checked the evidence against an earlier set.
  */
 export function mayBeOfFormerSet(node: NodeState, message: WireMessage): boolean {
   const { from } = node.table;

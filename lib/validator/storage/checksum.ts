@@ -11,7 +11,10 @@ import { readU32, writeU32 } from "@/lib/protocol/chain/packing";
 
 const SUM_BYTES = 4;
 
-/** Returns `bytes` followed by the checksum of `place` (the record's database table and key) and `bytes`. */
+/**
+ * Returns `bytes` with a checksum appended. The checksum covers both `place` and `bytes`.
+ * @param place the record's database table and key
+ */
 export function guard(place: string, bytes: Uint8Array): Bytes {
   const guarded = new Uint8Array(bytes.length + SUM_BYTES);
   guarded.set(bytes);
@@ -41,8 +44,8 @@ export function unflip(place: string, guarded: Bytes): Bytes | undefined {
   const length = guarded.length - SUM_BYTES;
   if (length < 0) return undefined;
   const bytes = guarded.slice(0, length);
-  // XOR the computed checksum with the stored one. A CRC is linear, so if one bit has flipped, the result depends only
-  // on how far that bit is from the end of the data. The loop tries each distance until one gives this result.
+  // Find the flipped bit. `difference` is the XOR of the computed and the stored checksum. A CRC is linear, so each bit
+  // position causes a fixed difference, whatever the data. The loop tries the positions, from the last to the first.
   const difference = sum(place, bytes) ^ readU32({ bytes: guarded, at: length });
   const isInSum = (difference & (difference - 1)) === 0;
   if (isInSum) return bytes;

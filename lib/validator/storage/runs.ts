@@ -147,9 +147,8 @@ export function spotsIn(bucket: Bucket, [a, b]: Key, runFirst: number): Spot[] {
   const spots: Spot[] = [];
   for (let at = 0; at < bucket.length; at += ENTRY_WORDS)
     if (bucket[at] === a && bucket[at + 1] === b) {
-      // The entry has only the low 32 bits of the log position `Spot.first`. The full position is close to `runFirst`,
-      // so it equals `runFirst` plus the 32-bit difference between the two. The difference is signed, because
-      // `Spot.first` is where the ID's record begins, which may be shortly before `runFirst`.
+      // Restore `Spot.first` from its low 32 bits, as a distance from `runFirst`. The distance fits in 32 bits. It can
+      // be negative, because the ID's record may begin shortly before the run.
       const distance = ((bucket[at + 2] as number) - (runFirst % 2 ** 32)) | 0;
       spots.push({ first: runFirst + distance, offset: bucket[at + 3] as number });
     }
@@ -161,8 +160,9 @@ export function forEachKey(bucket: Bucket, visit: (a: number, b: number) => void
 }
 
 /**
- * Distributes the entries of the buckets in `from` among `count` new buckets. The new buckets are adjacent buckets of a
- * run that has `total` buckets in all. Each entry goes to the bucket that {@link bucketOf} gives for its key.
+ * Distributes the entries of the `from` buckets among `count` new buckets, by key ({@link bucketOf}).
+ * @param count the number of new buckets, which are adjacent in their run
+ * @param total the number of buckets in that run
  */
 export function redistribute(from: readonly Bucket[], count: number, total: number): Bucket[] {
   const into = Array.from({ length: count }, (): number[] => []);

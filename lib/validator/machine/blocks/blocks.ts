@@ -136,9 +136,8 @@ function withChange(context: Context, taken: readonly Pooled[], height: Height) 
   for (const [id, verdict] of hasRoom ? node.blocks.changes : []) {
     const change = verdict === "valid" ? pendingChange(node.table, height, pooledTx(node.pool, id)) : null;
     if (change === null) continue;
-    // Make room for the set change, because the block may already be full. If the change is not in `taken`, drop the
-    // last transaction, to stay within the limit on transactions. Then drop transactions from the end until the block
-    // is within the limit on bytes.
+    // Make room for the set change, because the block may already be full. If the change is not in `taken`, it replaces
+    // the last transaction. Then drop transactions from the end until the block fits in `maxBlockBytes`.
     const kept = taken.filter((other) => other.id !== id);
     if (kept.length === taken.length) kept.pop();
     const changeBytes = encodedTxBytes(present(pooledTx(node.pool, id), "a pending change"));
@@ -244,9 +243,8 @@ function proceed(context: Context, blockId: BlockId): void {
   const block = node.blocks.assembly.blocks.get(blockId);
   const examination = node.blocks.examined.get(blockId);
   if (block === undefined || block.header === null || examination === undefined) return;
-  // Stop if the node no longer has all the recent transaction IDs that a block must not repeat. That happens if sync
-  // has skipped ahead to a recent block during this validation. The node has no IDs from before that block, so the
-  // duplicate check may have missed a repeated transaction.
+  // Stop if the node lacks part of the deduplication window, because the duplicate check may then have missed a
+  // transaction. This happens if sync has skipped ahead to a recent block during this validation.
   if (!hasWindow(node)) return;
   const { draw, repeats, parentId } = examination;
   if (draw === undefined || (draw === null && repeats === undefined)) return;

@@ -1,8 +1,10 @@
 /**
- * P22: decides when a pruning node prunes, and how far (genesis version 3). The first kept block must be able to serve
- * as an anchor, the block from which a joining peer starts its chain (join.ts). The node therefore asks the store for
- * such a block before it prunes. An optional feature, such as sealing, can place a hold, which keeps the blocks from
- * some height on.
+ * P22: decides when a pruning node prunes, and how far (genesis version 3).
+ *
+ * A joining peer starts its chain from a block called an anchor (join.ts). The first kept block must be usable as an
+ * anchor, so the node asks the store for a suitable block before it prunes.
+ *
+ * An optional feature, such as sealing, can place a hold. The node then keeps all blocks from the hold's height on.
  */
 
 import { isPrunable } from "@/lib/protocol/chain/features";
@@ -29,9 +31,9 @@ const SLACK = 1 / 4;
 const STEP = 1 / 16;
 
 /**
- * How often, in heights, the node retries pruning while an optional feature holds it back by still needing old blocks.
- * Some features do not report when they release the blocks (`Hold.isReported` is false), so the node must poll, even if
- * the log has not grown. The node polls only if such a feature needs a block more than `HELD_HEIGHTS` below the tip.
+ * The number of heights between two attempts to prune while a feature holds old blocks. The node must poll, because
+ * some features do not report when they release a hold (`Hold.isReported`). It polls only if such a hold starts more
+ * than `HELD_HEIGHTS` below the tip.
  */
 const HELD_HEIGHTS = 16;
 
@@ -81,8 +83,7 @@ const lowest = (holds: readonly Hold[], isReported?: boolean): Height =>
  * Returns the reasons why the node keeps more history than its retention setting asks for. Returns an empty list if the
  * excess is at most two pruning steps (`STEP`).
  *
- * An optional feature that needs old blocks is listed only if it is what stops the pruning. That is the case once the
- * node has pruned almost up to the oldest block that the feature needs.
+ * A feature's hold counts as a reason only if the node has already pruned almost up to the start of that hold.
  */
 export function whyNotPruning(context: Pick<Context, "node" | "features">): string[] {
   const { retention, kept, joining, table, core } = context.node;
@@ -96,13 +97,11 @@ export function whyNotPruning(context: Pick<Context, "node" | "features">): stri
 }
 
 /**
- * Gives up on backfilling blocks that no peer has any more. The node's history then consists of its anchor (the block
- * at which it joined), a gap of lost blocks, and the later blocks. This function prunes the anchor, so that the history
- * begins after the gap.
+ * Gives up on backfilling blocks that no peer has any more. The lost blocks form a gap just after this node's anchor,
+ * the block at which it joined. This function prunes the anchor, so that the history begins after the gap.
  *
- * Such a gap can arise if the anchor was unusually old, because the peer that sent it had kept it only for an optional
- * feature (`keepFrom`). The peers keep a safety margin of blocks for joining nodes (`SLACK`), but it does not reach
- * back that far. They may therefore prune the blocks after the anchor before this node has backfilled them.
+ * A gap can arise if a peer sent an unusually old anchor, which it had kept only for a feature's hold. The blocks after
+ * such an anchor are outside the `SLACK` margin, so the peers may prune them before this node has downloaded them.
  */
 export function pruneLostBlocks(context: Context, { from, until }: Span): void {
   const { retention, kept, table, core } = context.node;
@@ -111,7 +110,10 @@ export function pruneLostBlocks(context: Context, { from, until }: Span): void {
   findAnchor(context, until, until + 1, windowStart(table.params, core.tip.logSize));
 }
 
-/** Runs when storage space is low. From then until it restarts, the node keeps only the deduplication window. */
+/**
+ * Runs when storage space is low. Until the next restart, the node then keeps the least history that it can: the
+ * deduplication window, the `SLACK` margin, and any blocks that a feature holds.
+ */
 export function keepOnlyWindow({ node }: Context): void {
   if (node.joining.isShort || needsAllBlocks(node.table)) return;
   node.joining.isShort = true;
@@ -123,8 +125,8 @@ export function keepOnlyWindow({ node }: Context): void {
 export function onAnchorFound(context: Context, { header }: HistoryResult & { type: "anchorFound" }): void {
   const { node, out } = context;
   if (header === null || header.logSize - header.txCount <= node.kept.logIndex) return;
-  // Check again that no feature still needs a block that is about to be pruned. Since the node sent `findAnchor` to the
-  // store, the Ethereum executor may have lost its state, and may now need older blocks to rebuild it.
+  // Check the holds again, because they may have changed while the store searched for the anchor. For example, the
+  // Ethereum executor may have lost its state, and now need older blocks to rebuild it.
   if (header.height > lowest(holdsOf(context, node.joining.isShort), true)) return;
   node.kept = { height: header.height, logIndex: header.logSize - header.txCount };
   trace(context, { type: "kept", height: header.height });
