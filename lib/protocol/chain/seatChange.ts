@@ -133,9 +133,8 @@ export const approvalBytes = (id: ChangeId, { seat, vouched }: Omit<Approval, "s
 export type VouchScope = Seat | "handover" | "any";
 
 /**
- * How many of a change's approvals must have `vouched` set, which means that the approver's operator trusts the
- * newcomer. For n validators with quorum q, the result is 2q − n: 2 at a table of 4. This is the smallest number of
- * faulty validators that could fork the chain (P2).
+ * How many of a change's approvals must have `vouched` set. The result is 2q − n, the smallest number of faulty
+ * validators that could fork the chain (P2). A table of 4 needs 2.
  */
 export const vouchersNeeded = ({ n, q }: Pick<ChainConfig, "n" | "q">): number => 2 * q - n;
 

@@ -37,10 +37,9 @@ export const namesSet = (networkId: NetworkId, header: Header, set: ValidatorSet
   header.seatsAfter === setHashOf(networkId, set) && provesParams(header.seedAfter, set.params);
 
 /**
- * The encoding of a step, the proof of one validator set change: header, certificate, seats and, optionally, the
- * table's parameters. No flag byte says whether the parameters follow; the header does. They follow exactly if the
- * header's `seedAfter` embeds a hash of them (stamp.ts), which is the case once the table's parameters have been
- * amended.
+ * The encoding of a step: the header, the certificate, the seats and, optionally, the table's parameters. The
+ * parameters are present exactly if the header's `seedAfter` contains their hash (stamp.ts). Every step has them from
+ * the table's first amendment on.
  */
 export function seatStepPart(certificate: Part<FinalityCertificate>): Part<SeatStep> {
   const plain = struct<Omit<SeatStep, "params">>({

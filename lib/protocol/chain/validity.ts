@@ -77,10 +77,9 @@ export function validateDraw(header: Header, parent: Tip, table: ChainConfig, be
   if (header.proposer !== drawn)
     return reject("wrong-proposer", `got proposer ${header.proposer}, the draw says ${drawn}`);
   const seed = nextSeed(parent.seed, beta);
-  // P40: in a block that changes the validator set, the end of the seed may be replaced by a hash of the next
-  // parameters. Such a seed is "stamped" (stamp.ts). For a stamped seed, this function checks only the unchanged start
-  // (`stemOf`) and the stamp's marker. It cannot check the hash, because the next parameters depend on the block's
-  // first transaction, and this function sees only the header.
+  // P40: a block that changes the validator set may have a "stamped" seed, which ends with a hash of the next
+  // parameters (stamp.ts). Check only the start of such a seed and the stamp's marker. The hash cannot be checked from
+  // the header alone, because the next parameters depend on the block's first transaction.
   const mayBeStamped = header.seatsAfter !== table.setHash && stemOf(header.seedAfter) === stemOf(seed);
   if (header.seedAfter !== seed && !(mayBeStamped && isStamped(header.seedAfter)))
     return reject("wrong-seed", `got seed ${header.seedAfter}, want ${seed}`);

@@ -61,8 +61,8 @@ export async function afterStep(
 }
 
 /**
- * Returns the validator set that must have certified this header. Returns undefined if the header's `seatsAfter` (the
- * hash of the set that applies after the block) shows that `known` lacks a change of the validator set.
+ * Returns the validator set that must have certified this header, or undefined if `known` lacks a change of the set.
+ * The header's `seatsAfter` reveals a missing change, because it is the hash of the set that applies after the block.
  */
 export function decidingSet({ tables, changedBy }: KnownSets, header: Header): ChainConfig | undefined {
   const table = tables.findLast(({ from }) => from <= header.height);
@@ -71,13 +71,13 @@ export function decidingSet({ tables, changedBy }: KnownSets, header: Header): C
 }
 
 /**
- * Checks that the headers form a chain: they are ordered newest first, and each is the parent of the header before it.
- * Every header but the first must also agree with the known validator set changes:
- * - If the set changed at the header's height, the header must be the block that made the change. Without this rule,
- *   the new set could forge blocks from before its time, by certifying a block that descends from the forgeries.
- * - The header's `seatsAfter` (the hash of the next set) must name a known set. Without this rule, a proof could leave
- *   out a change of the table's parameters (P40). The signature checks would not notice, because such a change keeps
- *   the same validators, so later certificates still verify.
+ * Checks that the headers form a chain, newest first: each header is the parent of the one before it in the list. Every
+ * header but the first must also agree with the known validator set changes:
+ * - If the set changed at the header's height, the header must be the block that made the change. Otherwise the new set
+ *   could forge older blocks, by certifying a block that descends from them.
+ * - The header's `seatsAfter` must be the hash of a known set. Otherwise a proof could omit an amendment (P40). An
+ *   amendment keeps the validators, so later certificates would still verify. But it changes the set's hash, because
+ *   the hash covers the set's first height.
  */
 export function checkDescent(headers: readonly Header[], known: KnownSets): Finding {
   for (const [i, header] of headers.entries()) {

@@ -22,10 +22,9 @@ const PAUSE_MS = 4_000;
 const QUOTA_FRACTION = 0.05;
 const KEY = "reserve";
 /**
- * Matches a key whose presence proves that the reserve (the filler that occupies disk space) was written completely.
- * The filler's records are under `reserve/a/` or `reserve/b/`, and the record `0` is written last, so `reserve/a/0` and
- * `reserve/b/0` match. `reserve/a` and `reserve/b` match too, because stores from earlier releases have the whole
- * reserve in one record with such a key.
+ * Matches the keys that prove that a reserve is complete:
+ * - `reserve/a/0` and `reserve/b/0`. Record 0 is the last filler record to be written.
+ * - `reserve/a` and `reserve/b`. Earlier releases stored the whole reserve in one such record.
  */
 const WHOLE = /^reserve\/[ab](\/0)?$/;
 /** The key range of all filler records. */
@@ -79,9 +78,8 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
     const { quotaBytes } = await engine.usage();
     const bytes = Math.min(BYTES, Math.floor(QUOTA_FRACTION * (quotaBytes ?? Number.POSITIVE_INFINITY)));
     const old = await engine.read(["marks"], (reader) => reader.keys("marks", RESERVE_KEYS));
-    // A reserve is stored under one of two key prefixes. Write the new reserve under the prefix that the old, complete
-    // reserve does not use. If writing fails, everything under the new prefix is deleted, and the old reserve must
-    // survive.
+    // A reserve is stored under one of two key prefixes. Use the prefix that does not hold the old reserve, because a
+    // failed write deletes everything under the chosen prefix.
     const side = old.some((key) => WHOLE.test(key) && key.startsWith(`${KEY}/a`)) ? `${KEY}/b` : `${KEY}/a`;
     try {
       // Write the piece at offset 0 last, so that its presence shows that all pieces exist.
@@ -120,8 +118,8 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
       state = "kept";
     } catch (error) {
       if (!isQuota(error)) throw error;
-      // The disk is too full for a new reserve. If the state was `full`, leave it as it is: a failed write does not
-      // delete the old reserve, so `spend` may still free it. In the other states, there is no reserve to free.
+      // The disk has no room for a new reserve. Mark the reserve as spent, unless the state was `full`. In that state
+      // the old reserve may still exist, and `spend` must be able to delete it.
       if (before !== "full") state = "spent";
     }
     return state === "kept";

@@ -27,16 +27,15 @@ export interface Committed {
 /** What the store remembers in memory. The fast path uses these values instead of reading them from the database. */
 export interface Known {
   readonly tip: TipMark | null;
-  /** The vote floor, below which nothing is signed. Another tab may have raised the stored floor further. */
+  /** The lowest height at which the validator may sign. Another tab may have stored a higher floor. */
   readonly voteFloor: Height;
 }
 
 /**
  * Commits the batches on the fast path, or returns null if they need the full commit (durable.ts).
  *
- * Another tab may have raised the vote floor (the lowest height at which the validator may sign) above the height of
- * one of the votes. This function sees the new floor only after it has stored the vote, and then returns null. The
- * caller falls back to the full commit, which refuses the vote, so the vote is never sent.
+ * Also returns null if another tab has raised the vote floor above one of the votes. The vote may already be stored
+ * by then, but it is never sent: the caller falls back to the full commit, which refuses the vote.
  */
 export async function commitVotes(
   engine: Engine,

@@ -26,11 +26,10 @@ export function revivalAt({ revival }: Pick<State, "revival">, height: Height): 
 }
 
 /**
- * Returns the first round of the newest era that this node knows of. An era is a range of 8,192 round numbers. When a
- * revival may abandon final blocks, it jumps to a new era. The newest era is the one that contains the highest of these
- * rounds:
+ * Returns the first round of the newest era that this node knows of. An era is a range of 8,192 round numbers. A
+ * revival starts a new era if it might abandon final blocks. The highest of these rounds determines the newest era:
  * - this node's current round
- * - the round in which voting has resumed after a revival
+ * - the round in which an open revival resumed the voting
  * - the round of the current height's finality certificate
  */
 export function firstRoundOf(state: State): Round {
@@ -40,26 +39,23 @@ export function firstRoundOf(state: State): Round {
 }
 
 /**
- * True if a message belongs to a branch of the chain that a revival has abandoned. Such a revival jumps to a new range
- * of round numbers (an era). So a message is abandoned if it is for a height above the tip, and its round is below the
- * start of the newest era (`firstRoundOf`).
+ * True if a message belongs to a branch of the chain that a revival has abandoned. Such a message is for a height above
+ * the tip, and its round is from before the newest era ({@link firstRoundOf}).
  */
 export const isGivenUp = (state: State, { height, round }: { readonly height: Height; readonly round: Round }) =>
   height >= state.current.height && round < firstRoundOf(state);
 
 /**
- * True if the certificate belongs to a branch that a revival has abandoned. The result is false for an attest
- * certificate at the revival's height, because a proposer may need that certificate to re-propose a block that was
- * attested before the revival.
+ * True if the certificate belongs to a branch that a revival has abandoned. Attest certificates at the revival's height
+ * are exempt, because a proposer may need one to re-propose a block from before the revival.
  */
 export const isCertificateGivenUp = (state: State, certificate: Certificate): boolean =>
   isGivenUp(state, certificate) && !(certificate.type === "attest" && certificate.height === state.revival?.height);
 
 /**
- * Forgets the current height's finality certificate if a revival may have abandoned its block. That is the case if
- * `round` is in a later era (range of round numbers) than the certificate, because only a revival starts a new era. The
- * block may no longer exist anywhere, so this node must stop waiting for it. If this node already has the block and is
- * storing it, the function does nothing.
+ * Forgets the current height's finality certificate if the certificate is from an earlier era than `round`. Only a
+ * revival starts a new era, and that revival may have abandoned the certified block. The block may no longer exist
+ * anywhere, so this node must stop waiting for it. Does nothing if this node is already storing the block.
  */
 export function dropEarlierDecision(context: StepContext, round: Round): void {
   const { decision, rounds } = context.state.current;
@@ -88,10 +84,10 @@ export const latestAttested = (state: State, below = Number.POSITIVE_INFINITY): 
   highestAttested(state.current, (round) => round < below && !isSkipped(state, round));
 
 /**
- * Records a revival. A revival has two steps. First the validator promises to take part, and does not vote. Once all
+ * Records a revival, which has two steps. First the validator promises to take part, and does not vote. Once all
  * participants have promised, the revival is open (`isOpen`), and the validator may vote again.
- * @param seat this validator's seat, which an open revival restores. `state.seat` may be null by then: at a table with
- *   at most 3 seats, a validator that loses its stored votes becomes an observer (P17).
+ * @param seat the seat that this validator gets back when the revival opens. `state.seat` cannot supply it: at a table
+ *   with at most 3 seats, losing the stored votes sets `state.seat` to null (P17).
  */
 export function onRevival(context: StepContext, revival: Revival, seat: Seat): void {
   const state = editState(context);

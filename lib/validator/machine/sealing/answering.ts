@@ -52,10 +52,11 @@ export function restoreAnswering({ node, out }: Context): void {
 }
 
 /**
- * Records that this validator may owe answers (key shares) that it can never give. That happens when the node has
- * skipped ahead to a recent block (the anchor), because the node can never download the blocks that it skipped. Sets
- * `lostHeight` to the newest skipped height at which the validator had a seat, unless the deadline for answering that
- * height has passed. Call this function after the node has applied the validator set changes up to the anchor.
+ * Sets `lostHeight` after the node has skipped ahead to a recent block, the anchor. The node can never download the
+ * blocks below the anchor, so it cannot answer them. `lostHeight` becomes the newest of those heights at which the
+ * validator may still owe answers.
+ *
+ * Apply the validator set changes up to the anchor before you call this function.
  */
 export function oweBelowAnchor({ node }: Pick<Context, "node">, anchor: Height, tip: Height): void {
   if (!mayAnswer(node)) return;
@@ -86,14 +87,14 @@ export function oweFinal({ node }: Context, blocks: readonly StoredBlock[]): voi
   if (!mayAnswer(node)) return;
   markUnseen(node, Math.max(from, node.core.tip.height + 1), tip + 1 - blocks.length);
   for (const block of blocks) if (block.header.height >= from) owe(node, block);
-  // Keep the envelopes themselves in memory only for the newest blocks, whose writes may be unfinished. The envelopes
-  // of older blocks can be read from the store, so a backlog of unanswered envelopes takes memory only for IDs (P23).
+  // Release the envelopes of older blocks, and keep only their IDs, to limit memory (P23). Those envelopes can be read
+  // from the store. The newest blocks may not be stored yet, so their envelopes stay in memory.
   for (const [height, owed] of node.answering.owed) if (height <= tip - UNSTORED_MAX) owed.envelopes = null;
 }
 
 /**
- * Forgets the answers to blocks below height `from`, and removes those answers from the mempool. The deadline for
- * answering those blocks has passed, so call this function before the validator builds its next block from the mempool.
+ * Forgets the answers to blocks below height `from`, whose deadline has passed. Also removes those answers from the
+ * mempool. Call this function before the validator builds its next block, so that the block has no expired answer.
  */
 function dropAnswersBelow({ answering: { recent, dropped }, pool }: NodeState, from: Height): void {
   for (const [id, height] of dropped) if (height < from) dropped.delete(id);
@@ -163,10 +164,9 @@ export function onAnswering(context: Context, input: AnsweringInput): readonly H
   if (owed === undefined) return [];
   answering.owed.delete(height);
   if (answers === null) return markUnseen(node, height, height + 1).map((unread) => unread.height);
-  // Record how many answers (transactions with key shares) this validator needed to cover the whole block. Every honest
-  // validator needs the same number, so `answersEach` later shows whether another validator's answers are complete.
-  // Skip this if the answers cover only part of the block. That happens after a restart, if some of this validator's
-  // answers to the block were already final.
+  // Record how many answers the whole block takes. Every honest validator needs the same number, so the number shows
+  // whether another validator's answers are complete. Skip this if `owed` covers only part of the block, which can
+  // happen after a restart.
   const block = recentBlock(node, height);
   if (owed.txIds.length === block.envelopes) block.answersEach = answers.length;
   const ids = answers.map((tx) => {
@@ -187,9 +187,8 @@ function lookUp({ node, out }: Context, ids: readonly TxId[]): void {
 }
 
 /**
- * Handles the store's response to {@link lookUp}. Adds each of this validator's answers that is not final yet to the
- * mempool's queue (lane) for its own answers. Then sends those answers to the other validators at once, as whole
- * transactions instead of announcing their IDs.
+ * Handles the store's response to {@link lookUp}. Adds the answers that are not final yet to the mempool, and sends
+ * them to the other validators at once. The answers are sent in full, not announced by ID.
  */
 export function onAnswersLookedUp(context: Context, ids: readonly TxId[], places: readonly (TxPlace | null)[]): void {
   const { node } = context;
@@ -212,9 +211,8 @@ export function onAnswersLookedUp(context: Context, ids: readonly TxId[], places
 }
 
 /**
- * Runs after every input. Stops tracking the blocks that are too old to answer, and resends the answers (transactions
- * with this validator's key shares) that are slow to become final. Then starts to answer the oldest block that still
- * needs this validator's answers.
+ * Runs after every input. Stops tracking the blocks that are too old to answer, and resends the answers that are slow
+ * to become final. Then starts to answer the oldest block that still needs this validator's answers.
  */
 export function pumpAnswering(context: Context, hasAdvanced: boolean): void {
   const { node, out } = context;

@@ -17,21 +17,20 @@ export interface Answering {
    */
   readonly unseen: Set<Height>;
   /**
-   * The height of the newest block that this validator may have to answer with key shares, but can never download; null
-   * if there is no such block. A block is lost in this way when the validator skips ahead, and restarts its log at a
-   * later block (an anchor, P22).
+   * The height of the newest lost block that this validator may have to answer; null if there is none. Blocks are lost
+   * when the validator skips ahead and restarts its log at a later block, the anchor (P22). The validator can never
+   * download the blocks below the anchor.
    */
   lostHeight: Height | null;
   /**
-   * For each recent final block, what this node knows about the block's encrypted transactions (envelopes), and about
-   * the validators' key shares for them (answers). A block stays in this map until its deadline for answers has passed
-   * (`firstAnswerable` in sealing/rules/answerLanes.ts).
+   * What this node knows about the envelopes and answers of each recent final block. A block stays in this map until
+   * its deadline for answers has passed (`firstAnswerable` in sealing/rules/answerLanes.ts).
    */
   readonly recent: Map<Height, RecentBlock>;
   /**
-   * The answers (transactions with key shares) that were in the mempool when the node emptied it to skip ahead to a
-   * recent block. Maps each answer's ID to the height of the block that it answers. The node normally assumes that an
-   * answer is final once it has left the mempool. This map keeps the node from assuming that of the discarded answers.
+   * The answers that the node discarded with its mempool when it skipped ahead to a recent block. Maps each answer's ID
+   * to the height of the answered block. The node assumes that an answer is final once it has left the mempool, unless
+   * the answer is in this map.
    */
   readonly dropped: Map<TxId, Height>;
   /** True while an `answerEnvelopes` effect runs. Only one runs at a time. */
@@ -46,8 +45,8 @@ export interface Answering {
    * - `from`: the first height at which the next attempt is allowed.
    * - `pause`: the number of heights to wait after the next attempt.
    *
-   * An attempt can fail because a validator refuses the change while its own key shares (answers) are neither final nor
-   * in the proposed block (sealing/rules/proposing.ts).
+   * An attempt can fail, because a validator attests the change only if all its own answers are final or in the
+   * proposed block (sealing/rules/proposing.ts).
    */
   retry: { readonly from: Height; readonly pause: number } | null;
 }
@@ -56,9 +55,8 @@ export interface RecentBlock {
   /** The number of envelopes in the block; null if this node has not seen the block since it started. */
   envelopes: number | null;
   /**
-   * The number of transactions (answers) that a validator needs to publish its key shares for the whole block. The
-   * number is the same for every honest validator, so this validator learns it by counting its own answers. Null until
-   * this validator has signed answers for the whole block.
+   * How many answers one validator needs to cover the whole block. The number is the same for every honest validator,
+   * so this validator counts its own answers. Null until this validator has signed answers for the whole block.
    */
   answersEach: number | null;
   /**
@@ -90,9 +88,9 @@ export type AnsweringEffect =
   /** Decrypt this seat's shares of a final block's envelopes, and sign the answers. */
   | ({ readonly type: "answerEnvelopes"; readonly height: Height } & Readonly<Owed>)
   /**
-   * Search the store for encrypted transactions (envelopes) that still lack a seat's key shares (its answer). For each
-   * `{ height, seat }` in `seats`, find the envelopes of block `height` that `seat` has not answered in any stored
-   * block up to `tip`. `seats` is sorted by ascending height.
+   * Search the store for unanswered envelopes. For each `{ height, seat }` in `seats`, find the envelopes of block
+   * `height` that `seat` has not answered. Look for the answers in the stored blocks up to `tip`. `seats` is sorted by
+   * ascending height.
    */
   | { readonly type: "findUnanswered"; readonly seats: readonly SeatAt[]; readonly tip: Height };
 

@@ -17,10 +17,9 @@ import { gatherMs } from "./gatherTime";
 import type { NodeState } from "./state";
 
 /**
- * The pause between two writes of submitted transactions, during which new submissions collect into a batch. The pause
- * is `perTx` milliseconds for each transaction of the last write except the first, and at most `most` milliseconds. For
- * example, a write of one transaction causes no pause, and a write of three causes 10 ms. The pauses continue only
- * while transactions arrive less than 5 ms apart (over 200 per second).
+ * The pause between two writes of submitted transactions. New submissions collect into a batch during the pause. After
+ * a write of k transactions, the pause is (k − 1) × `perTx` milliseconds, up to `most`. One transaction thus causes no
+ * pause, and three cause 10 ms. The pauses die out unless more than 200 transactions arrive per second.
  */
 const GAP_MS = { perTx: 5, most: 20 };
 /**
@@ -29,10 +28,12 @@ const GAP_MS = { perTx: 5, most: 20 };
  */
 const WRITE_RATE: TokenRate = { burst: 100, perSecond: 1_000 / GAP_MS.perTx };
 /**
- * The cost of a write that includes a large transaction, in tokens of `WRITE_RATE`. One token stands for one message,
- * and a normal write costs one. The node does not push a large transaction to a peer, but announces its ID. That takes
- * three messages: the announcement, the peer's request and the response. The fourth message carries the write's small
- * transactions.
+ * The cost of a write that includes a large transaction, in tokens of `WRITE_RATE`. A normal write causes one message,
+ * and costs one token. This write causes four messages:
+ * - The node announces the large transaction's ID.
+ * - The peer requests the transaction.
+ * - The node responds with the transaction.
+ * - The node sends the write's small transactions.
  */
 const ANNOUNCED_COST = 4;
 /**
@@ -42,9 +43,9 @@ const ANNOUNCED_COST = 4;
  */
 const SATURATED_MS = 3;
 /**
- * Scales how long the proposer waits for transactions while each validator forwards one batch per round (`isPaced`).
- * With this many validators or more, the proposer waits one full batching delay (gatherTime.ts). With fewer validators
- * there are fewer batches to wait for, so the wait shrinks in proportion: with four validators, it is 0.4 of the delay.
+ * Shortens the proposer's wait for transactions at a small table, which has fewer batches to wait for. Applies only
+ * while the validators batch by round (`isPaced`). With this many validators or more, the proposer waits one full
+ * batching delay (gatherTime.ts). With fewer, the wait shrinks in proportion: four validators give 0.4 of the delay.
  */
 const BATCHES_PER_DELAY = 10;
 /**

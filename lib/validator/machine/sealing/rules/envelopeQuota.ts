@@ -1,7 +1,7 @@
 /**
- * P19, P38: limits the number of envelopes (encrypted transactions) that are pending at a gateway. The gateway's
- * mempool queue (its local lane) is first in, first out, and a block takes at most `sealedMax` envelopes. Without this
- * limit, a flood of envelopes would therefore delay all other clients.
+ * P19, P38: limits the number of pending envelopes at a gateway. An envelope is an encrypted transaction. A block takes
+ * at most `sealedMax` envelopes, and the gateway's mempool queue is first in, first out. Without a limit, a flood of
+ * envelopes would therefore delay all other clients.
  */
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -14,23 +14,21 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 /** The limit on the pending envelopes of all namespaces together, as a multiple of `sealedMax`. */
 const BLOCKS_PENDING = 2;
 /**
- * Limits one client's share of the pending envelopes (encrypted transactions). A client may add an envelope only while
- * its number of pending envelopes is below this factor times the number of free places. For example, with 50 free
- * places, the client must have fewer than 150 pending.
+ * Limits one client's share of the pending envelopes. A client may add an envelope only while it holds fewer than
+ * `CLIENT_SHARE` times as many places as are free. With 50 free places, the client must hold fewer than 150.
  *
- * Each namespace has the same limit with a factor of 1. A client's factor is higher because one client, such as an
- * application's backend, may serve several namespaces. It can then still submit while one of them is flooded.
+ * For a namespace, the factor is 1. A client gets more, because it may be a backend that serves several namespaces. If
+ * one of those namespaces is flooded, the client can still submit to the others.
  */
 const CLIENT_SHARE = 3;
 
 /**
  * Returns a function that checks the transactions of one request against the quota. Call it for each transaction in
- * order. An envelope is accepted only while its namespace has fewer envelopes pending than there are free places under
- * the total limit.
+ * order. The gateway has a fixed number of places for pending envelopes. A namespace may add an envelope only while it
+ * holds fewer places than are free.
  *
- * Example: with `sealedMax` = 100, the gateway has places for 200 pending envelopes. A single busy namespace stops at
- * 100 envelopes, which fill one block, and leaves 100 places for other namespaces. A client that floods many namespaces
- * stops at 150 envelopes, which is `CLIENT_SHARE` times the 50 places that are then free.
+ * Example: with `sealedMax` = 100, the gateway has 200 places. One busy namespace stops at 100 envelopes, and leaves
+ * 100 places for the others. A client that floods many namespaces stops at 150 envelopes (`CLIENT_SHARE`).
  */
 export function envelopeQuota(node: NodeState, request: RequestId, client: ClientId) {
   const { table, pool, admission } = node;
