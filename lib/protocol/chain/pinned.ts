@@ -14,23 +14,20 @@ export interface PinnedGenesis {
 }
 
 /**
- * Each attempt to collect the signatures for a pinned genesis has a number (P25), which encodes two things:
- * - the time of the attempt, in seconds since the genesis time;
- * - the `api` flag: if the flag is set, this constant is added to the seconds.
- *
- * The seconds stay below 2³⁰ for 34 years, so a number of 2³⁰ or more means that `api` is set.
+ * The offset that marks the `api` flag in an attempt number (P25). An attempt number is the time of the attempt in
+ * seconds since the genesis time, plus this offset if `api` is set. The seconds alone stay below 2³⁰ for 34 years.
  */
 const ATTEMPTS = 2 ** 30;
 
-/** Returns the lowest number for an attempt to sign the genesis after `timeMs`. An attempt's number encodes its time. */
+/** Returns the lowest attempt number that encodes a time later than `timeMs` (see {@link ATTEMPTS}). */
 export function attemptAfter({ genesis, api }: PinnedGenesis, timeMs: number): number {
   const seconds = Math.floor((timeMs - genesis.genesisTimeMs) / 1_000) + 1;
   return (api ? ATTEMPTS : 0) + Math.min(Math.max(seconds, 0), ATTEMPTS - 1);
 }
 
 /**
- * Decodes an attempt number into the time of that attempt to sign the genesis, in milliseconds since the Unix epoch.
- * Returns null if the number is outside the valid range, which depends on `api` (see {@link ATTEMPTS}).
+ * Returns the time that an attempt number encodes, in milliseconds since the Unix epoch. Returns null if the number is
+ * out of range or does not match the `api` flag (see {@link ATTEMPTS}).
  */
 export function timeOfAttempt({ genesis, api }: PinnedGenesis, attempt: number): number | null {
   const seconds = attempt - (api ? ATTEMPTS : 0);

@@ -42,9 +42,8 @@ export const RECEIPT_BYTES_MAX = 1024 * 1024;
 const HEADERS_MAX = 16;
 
 /**
- * A table's signed genesis that is already verified (by `openRecord`). It saves work, because every receipt of a table
- * contains the same genesis. If a receipt's genesis matches the known genesis, the functions of this file skip
- * decoding, encoding and verifying it.
+ * A signed genesis that `openRecord` has already verified. Every receipt of a table contains the same genesis. If a
+ * receipt's genesis matches this one, the functions of this file skip decoding, encoding and verifying it.
  */
 export interface KnownGenesis {
   readonly sealed: SignedGenesis;
@@ -137,9 +136,8 @@ function checkPlace({ height, index, position }: Receipt, own: Header): Finding 
 }
 
 /**
- * Converts a receipt's validator set changes to JSON, and leaves out the table parameters (`params`) that the changes
- * carry. At most one change keeps its parameters: a verifier may need them to tell whether the transaction is sealed
- * (encrypted).
+ * Converts a receipt's validator set changes to JSON. Omits the table parameters (`params`), unless a verifier needs
+ * them to tell whether the transaction is sealed. At most one change keeps its parameters for that purpose.
  */
 export function receiptStepsJson(receipt: Placed) {
   const needed = sealingStep(receipt);

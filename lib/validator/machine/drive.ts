@@ -67,10 +67,10 @@ export function translate(context: Context, effect: Effect): void {
       return onEvidence(context, effect.evidence);
     case "raiseFloor": {
       const { voteFloor } = effect;
-      // P17: store the vote floor, the height below which this validator never votes again. The floor keeps a validator
-      // that has lost stored votes from contradicting them. The stored flag `forgot` means that the validator still
-      // needs a floor, so this write normally clears the flag. If a validator set change is being written, the flag
-      // stays set, because the validator must determine its floor again with the new set.
+      // P17: store the vote floor. This validator never votes below that height again, so it cannot contradict votes
+      // that it has lost.
+      // The flag `forgot` means that the validator still needs a floor. Clear the flag, unless a validator set change
+      // is being written. A new set requires the validator to determine its floor again.
       const batch = { voteFloor, forgot: (node.finalized.writing?.set ?? null) !== null };
       out.push({ type: "write", batch, vote: null, purpose: { type: "floor", voteFloor } });
       return;
@@ -94,8 +94,8 @@ export function translate(context: Context, effect: Effect): void {
 }
 
 /**
- * Records that a peer has proved, with a certificate, that its chain has reached `height`. Emits a `behind` trace event
- * if this is news to this node and the peer is at least two blocks ahead. A lag of one block is normal.
+ * Records that a peer has proved, with a certificate, that its chain has reached `height`. If the height is news and at
+ * least two blocks above the tip, emits a `behind` trace event. A lag of one block is normal.
  */
 function onBehind(context: Context, { peer, height, round }: Extract<Effect, { type: "behind" }>): void {
   const { sync, core } = context.node;

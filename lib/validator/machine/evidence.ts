@@ -20,10 +20,9 @@ export function onEvidence(context: Context, evidence: Evidence): void {
   const { signingKey } = present(finalTableAt(node, height).validators[evidence.first.seat], "the accused validator");
   const accused = accusedOf(node, signingKey);
   const hasRoom = accused.heights.size < EVIDENCE_PER_KEY_MAX;
-  // Report an accused validator at most once for each height. `heights` lists the heights of the evidence stored
-  // against the validator. Once `heights` is full, the node remembers only the last height that it reported
-  // (`countedAt`), and ignores evidence at or below that height. This rarely hides new evidence, because evidence
-  // mostly arrives in order of height.
+  // Report a validator at most once per height. `heights` holds the heights of the stored evidence. Once `heights` is
+  // full, `countedAt` holds the last reported height, and the node ignores evidence up to that height. Evidence mostly
+  // arrives in order of height, so this rarely hides new evidence.
   if (accused.heights.has(height) || (!hasRoom && height <= accused.countedAt)) return;
   if (hasRoom) {
     accused.heights.add(height);
@@ -51,9 +50,9 @@ export function restoreEvidence(node: NodeState, stored: readonly Accusation[]):
 }
 
 /**
- * Returns the keys that may have signed a piece of stored evidence, the most likely key first. Normally the signer is
- * the validator that had the seat at the evidence's height. However, versions up to 1.4.0 also stored evidence for
- * future heights. The seat may have changed hands before such a height, so its earlier holders are included too.
+ * Returns the keys that may have signed a piece of stored evidence, the most likely key first. The first key held the
+ * seat at the evidence's height, and the other keys held it earlier. An earlier holder can be the signer because
+ * releases up to 1.4.0 also stored evidence for future heights.
  */
 export function suspectsOf({ sets }: Pick<NodeState, "sets">, { first }: Evidence): PublicKey[] {
   const owners = sets.flatMap(({ from, seats }) => (from <= first.height && seats[first.seat]?.signingKey) || []);

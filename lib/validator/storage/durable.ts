@@ -101,9 +101,8 @@ export async function openDurableStore(
     fill: async (blocks, whole) => indexAgain(index, await fillBlocks(engine, blocks, whole)),
     async usage() {
       const { usedBytes, quotaBytes } = await engine.usage();
-      // Every call of `usage` except the first also allocates the reserve, if necessary. The reserve is disk space that
-      // is set aside for votes and blocks (reserve.ts). The first call skips this large write, so as not to delay the
-      // validator's start.
+      // Allocate the reserve if necessary. The reserve is disk space that is set aside for votes and blocks
+      // (reserve.ts). The first call of `usage` skips this large write, which would delay the validator's start.
       if (!wasAsked) {
         wasAsked = true;
         return { usedBytes, quotaBytes };
@@ -119,8 +118,8 @@ export async function openDurableStore(
 }
 
 /**
- * Runs `write`. If a write of votes and blocks finds the disk full, frees the reserved disk space (reserve.ts) and
- * retries. A write that contains submitted transactions may not use the reserve, and fails on a full disk.
+ * Runs `write`. If the disk is full, frees the reserved disk space (reserve.ts) and retries once. The reserve is for
+ * votes and blocks, so a write that contains submitted transactions fails instead.
  */
 async function withReserve<T>(reserve: Reserve, batches: readonly WriteBatch[], write: () => Promise<T>): Promise<T> {
   const isSubmitted = batches.some(({ pool }) => pool !== undefined);
@@ -212,8 +211,8 @@ function remember(memory: Memory, { tables, pool, logged, anchors, prunes }: Wri
 }
 
 /**
- * Looks up the batches' submitted transactions in the log of final transactions. A submission may have become final
- * while it waited to be written, and from chain version 3 on, the stored pool must hold no final transaction
+ * Looks up the batches' submitted transactions in the log, because a transaction may become final while it waits to be
+ * written. The lookup runs only from chain version 3 on, where the stored pool must hold no final transaction
  * (poolWrites.ts).
  */
 async function lookUpSubmitted(memory: Memory, batches: readonly WriteBatch[]): Promise<Submitted> {

@@ -99,8 +99,8 @@ export const readLastBlock = (engine: Engine, { from, until }: Span, logSizeMax:
     let found: BlockRecord | null = null;
     // This is a binary search, which works because the log size never decreases with the height.
     for (let [low, high] = [from, until - 1]; low <= high; ) {
-      // Try the highest block first, because it is usually the block sought. The search continues only if that block's
-      // `logSize` exceeds `logSizeMax`.
+      // Try the highest block first, because it usually fits. The search continues only if that block exceeds
+      // `logSizeMax`.
       const middle = found === null && high === until - 1 ? high : Math.ceil((low + high) / 2);
       const key = await reader.lastKey("blocks", between(low, middle + 1));
       const value = key && (await reader.get("blocks", key));

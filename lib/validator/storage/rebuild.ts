@@ -1,7 +1,7 @@
 /**
- * Rebuilds damaged records that are derived from other records: a block's transaction IDs from its body, and a tile (a
- * stored piece of the log's Merkle tree) from the IDs or from the tiles below it. A validator cannot vote without these
- * records, so it rebuilds them itself instead of waiting for a peer.
+ * Rebuilds damaged records from other records. A block's transaction IDs come from its body. A tile is a stored piece
+ * of the log's Merkle tree, and comes from the IDs or from the tiles below it. A validator cannot vote without these
+ * records, so it does not wait for a peer to supply them.
  */
 import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex } from "@/lib/base/bytes";
@@ -74,12 +74,12 @@ const derived = (reader: Reader, table: TableName, key: string): Promise<Put | u
         : undefined;
 
 /**
- * Rebuilds the record `kept`, which names the first block of the unpruned history. The oldest stored block may be the
- * wrong answer, because blocks that change the validator set survive pruning. This function therefore picks the oldest
- * stored block that does not change the set, or the tip if every stored block changes it.
+ * Rebuilds the record `kept`, which names the first block of the unpruned history. Picks the oldest stored block that
+ * does not change the validator set, or the tip if there is none. Blocks that change the set survive pruning, so they
+ * do not show where the unpruned history begins.
  *
- * If the true first block happens to change the set, the function picks a slightly later block. No block is lost that
- * way, because the blocks that it passes over are never pruned.
+ * The result is too high if the true first block changes the set. That loses no block, because such blocks are never
+ * pruned.
  */
 async function keptAnew(reader: Reader): Promise<Put | undefined> {
   const changes = new Set((await readSetChanges(reader)).map(({ height }) => height));
@@ -119,9 +119,8 @@ async function idsAnew(reader: Reader, key: string): Promise<Put | undefined> {
   const networkId = networkIdOf(signedGenesis.genesis);
   const [next] = await reader.entries("ids", onwards(first + 1), 1);
   let from = await heightOfPosition(reader, first, tip.header.height);
-  // An ID record normally ends where the next record begins. The exception is a block that survived pruning only
-  // because it changes the validator set. The blocks after such a block are gone, so its ID record ends with the
-  // block's last ID.
+  // Find the end of the record. A record normally ends where the next record begins. In the pruned part of the chain,
+  // only blocks that change the validator set remain. A record there ends with the last ID of its own block.
   const alone = from < (await readKept(reader)).height ? await lastBlockIn(reader, below(from + 1)) : undefined;
   const until = alone?.header.logSize ?? (next === undefined ? tip.header.logSize : numberOf(next.key));
   const filled: Filled[] = [];
@@ -168,9 +167,8 @@ const openBlock = (key: string, value: Bytes | undefined): BlockRecord =>
   present(openWhole("blocks", key, blockRecord, value), "a block under its key");
 
 /**
- * Rebuilds a tile, a stored piece of the log's Merkle tree, from the hashes in its lowest row. A tile's bytes depend
- * only on those hashes, and not on its position in the tree. So this function appends the hashes to an empty tree, and
- * takes the first tile of that tree.
+ * Rebuilds a tile: appends the hashes of its lowest row to an empty tree, and takes that tree's first tile. This works
+ * because a tile's bytes depend only on those hashes, and not on the tile's position in the tree.
  */
 async function tileAnew(reader: Reader, key: string): Promise<Put | undefined> {
   const [tier = 0, column = 0] = key.split("/").map(numberOf);

@@ -1,8 +1,7 @@
 /**
- * P22: a joining node may jump ahead to a recent final block (an anchor), and never download the earlier blocks. This
- * file stores the validator set changes ("steps") in those earlier blocks. For each change, the node stores only the
- * block's header and certificate. That is enough to prove the change to another joining node or to a light client
- * (P30).
+ * P22: stores the validator set changes ("steps") that a joining node skips when it jumps ahead to a recent final
+ * block. The node never downloads the skipped blocks. For each change, it stores the new set and the block's header and
+ * certificate. That is enough to prove the change to another joining node or to a light client (P30).
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { SeatStep } from "@/lib/protocol/chain/proof";

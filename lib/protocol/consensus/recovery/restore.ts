@@ -38,9 +38,8 @@ export interface Durable {
   readonly blocks: readonly BuiltBlock[];
   readonly poolWaiting: number;
   /**
-   * True if the node has run before. False only at the first start, directly after the genesis was signed. At a first
-   * start the validator does not wait for the Status of other validators before it votes, unless `mustHearOthers` is
-   * set.
+   * True if the node has run this chain before. A restarted validator waits for the Status of other validators before
+   * it votes. At the first start, the validator waits only if `mustHearOthers` is set.
    */
   readonly restarted: boolean;
   /**
@@ -51,8 +50,8 @@ export interface Durable {
   readonly mustHearOthers?: boolean;
   readonly revival?: Revival | undefined;
   /**
-   * P44: if true, the validator gives up every round with a silent leader at once. If false, and rounds begin with a
-   * pause (`clearingMs` > 0, meant for teaching), the validator still waits for the deadline in round 0.
+   * P44: if true, the validator gives up round 0 at once when the leader is silent, as it does in later rounds. The
+   * flag matters only at a table for teaching (`clearingMs` > 0), which by default lets round 0 time out.
    */
   readonly alwaysSkips?: boolean;
 }
@@ -68,8 +67,8 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
     voteFloor: Math.max(durable.voteFloor, height),
     tip: durable.tip,
     tipCertificate: durable.tipCertificate,
-    // Start in the round of this validator's newest stored vote, or later. The function `recall` (below) tallies the
-    // stored votes again, and the tally does not count votes that are too far ahead of the current round (P23).
+    // Start no lower than the round of this validator's newest stored vote. Otherwise `recall` might not count that
+    // vote, because the tally ignores votes that are too far ahead of the current round (P23).
     current: {
       ...emptyHeight(height, 0),
       round: Math.max(eraStart(durable.tipCertificate?.round ?? 0), highestRound(own)),

@@ -33,8 +33,8 @@ export function handoverObstacle(node: NodeState, leaver: Seat | null): string |
 
 /**
  * True if the validator with this key can still vote for the bridge's handover after it has lost its seat. To vote, it
- * must be allowed to read the chain and to submit transactions (P19, P42). A key that is listed in the parameter
- * `submitters` may do both.
+ * must be allowed to read the chain and to submit transactions (P19, P42). If the table lists `submitters`, the key
+ * must be on that list, which grants both rights. If the table lists only `readers`, the key must be on that list.
  */
 export const canVoteUnseated = ({ table: { params } }: NodeState, key: PublicKey): boolean =>
   (params.submitters ?? params.readers)?.includes(key) ?? true;

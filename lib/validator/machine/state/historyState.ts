@@ -58,8 +58,8 @@ export interface Backfill {
    */
   refusedBy: readonly PeerId[];
   /**
-   * The time since which the missing blocks have seemed lost, meaning that this node may never be able to download
-   * them. Null if they did not seem lost at the last check. The blocks seem lost if both of these conditions hold:
+   * The time at which the missing blocks began to seem lost; null if they did not seem lost at the last check. The
+   * blocks seem lost if both of these conditions hold:
    * 1. At least one peer has pruned the blocks.
    * 2. More than f validators lack the blocks, or all connected validators lack them.
    */
@@ -76,9 +76,9 @@ export interface Backfill {
   /** The number of blocks to ask for in the next request, adapted to the size of the blocks in the last response. */
   count: number;
   /**
-   * How many extra blocks to request after the missing ones, although this node has them already. A response must end
-   * with a block for which the peer has a certificate, and a peer does not have one for every block. The extra blocks
-   * give the peer more blocks at which it can end its response.
+   * The number of extra blocks to request above the missing blocks. A response must end with a certified block, and a
+   * peer may have no certificate for the last missing block. The peer can then end its response with one of the extra
+   * blocks.
    */
   beyond: number;
   /**
@@ -151,8 +151,8 @@ export type Stage =
 export type HistoryIo =
   | { readonly type: "readMissing"; readonly read: number }
   /**
-   * Find the point up to which the node can prune: the highest block in this range that can become the oldest stored
-   * block (the anchor). The block's log size must be at most `logSizeMax`, and its timestamp at most `timestampMaxMs`.
+   * Find the highest block in this range that can become the anchor, the first block that pruning keeps. The block's
+   * log size must be at most `logSizeMax`, and its timestamp at most `timestampMaxMs`.
    */
   | ({ readonly type: "findAnchor"; readonly logSizeMax: number; readonly timestampMaxMs: number } & Span)
   /** Read which blocks in this range of heights are stored. */
@@ -174,9 +174,9 @@ export type HistoryResult =
   | { readonly type: "missingRead"; readonly read: number; readonly missing: Span | null | "unreadable" }
   | { readonly type: "anchorFound"; readonly header: Header | null }
   /**
-   * The result of `survey`, which reads the stored blocks in a range of heights. `links` has one entry per block, from
-   * the start of the range until a block is missing or damaged. `nextParentId` is the parent ID in the first block
-   * after the range. It is null unless that block and all blocks in the range are stored and intact.
+   * The result of `survey`. `links` has one entry per block in the range, and stops at the first missing or damaged
+   * block. `nextParentId` is the parent ID in the block that follows the range. It is set only if that block and the
+   * whole range are stored and intact.
    */
   | { readonly type: "surveyed"; readonly links: readonly StoredLink[]; readonly nextParentId: BlockId | null }
   /**

@@ -64,8 +64,8 @@ export function pumpSync(context: Context): void {
  */
 const ARRIVING_MS = 2_000;
 /**
- * The longest time for which sync postpones its requests while the transactions of a final block seem to be arriving
- * ({@link awaitsTransactions}). Without a limit, a faulty peer could stall sync by delivering other transactions.
+ * The longest time that {@link awaitsTransactions} may postpone sync's requests at one height. Without a limit, a
+ * faulty peer could stall sync by delivering unrelated transactions.
  */
 const POSTPONED_MAX_MS = 10_000;
 
@@ -84,9 +84,8 @@ function awaitsTransactions({ node: { core, sync, blocks, mempool }, now }: Cont
 
 /**
  * P42: lets a validator download the block that removes it from the validator set. Peers that have finalized the
- * removal no longer treat it as a validator, and serve it the block only through sync (`wantRange`). So if this
- * validator lacks the decided block, and the block may change the set, this function makes sync request the block from
- * the signers of its certificate.
+ * removal serve it that block only through sync (`wantRange`). This function adds the signers of the decided block as
+ * sources for sync, if the validator lacks the block and the block may change the set.
  *
  * Call this function whenever the node repeats a request for the block or its transactions.
  */
@@ -205,12 +204,11 @@ function open({ node }: Context, range: Range | Outline): Opened | Rejection {
 }
 
 /**
- * Validates the skipped part of an outline. An outline is a sync response that has the header and body of its last
- * block, but only the transaction IDs of the earlier blocks.
+ * Validates the skipped part of an outline. For the skipped blocks, an outline has only the transaction IDs.
  *
- * Returns those IDs, and a `tip` that stands in for the last block's parent. The caller needs a parent to validate the
- * last block, but the real parent was not downloaded. The stand-in takes its height and ID from the last block's own
- * header. Trusting that header is safe, because the node later verifies it against a finality certificate.
+ * Returns those IDs and a `tip`, which the caller needs to validate the outline's last block. That block's parent was
+ * skipped, so `tip` takes the parent's height and ID from the last block's header. This is safe because the node later
+ * verifies that header against a finality certificate.
  */
 function skip(
   { core: { tip }, sync: { landmark } }: NodeState,
@@ -235,13 +233,12 @@ const idsIn = ({ skipped, blocks }: Content): TxId[] => [
 ];
 
 /**
- * P20: returns the log position at which the deduplication window starts, for each transaction ID in the downloaded
- * range (in the order of {@link idsIn}). A transaction must not repeat an ID in its window. The window is normally
- * measured back from the first transaction of the same block.
+ * P20: returns the start of each transaction's deduplication window, as a log position, in the order of {@link idsIn}.
+ * A transaction must not repeat an ID in its window.
  *
- * If the block was skipped, this node has only its IDs, and cannot verify where the block begins. The window is then
- * measured back from the transaction itself. This may start the window too late, but never too early, so the node never
- * rejects a valid chain.
+ * The window is measured back from the start of the transaction's block. The node cannot verify where a skipped block
+ * starts, so in such a block it measures from the transaction itself. That window may start too late, but never too
+ * early, so the node never rejects a valid chain.
  */
 function windowStarts({ table: { params } }: NodeState, { skipped, blocks }: Content): number[] {
   const startOf = ({ header }: Assembled): number => header.logSize - header.txCount;
@@ -323,8 +320,8 @@ function finish(context: Context, applying: Applying): void {
     return pumpSync(context);
   }
   const { skipped, blocks, grown, set } = applying;
-  // Keep a certificate only if it names the block that it came with. Only the last block's certificate has been
-  // verified, so `writeFinal` stores the rest as unverified.
+  // Drop each certificate that names the wrong block. Only the last block's certificate has been verified, so
+  // `writeFinal` stores the other certificates as unverified.
   const certificates = blocksOf(applying.range).map(({ certificate }, i) =>
     certificate?.blockId === blocks[i]?.blockId ? certificate : null,
   );

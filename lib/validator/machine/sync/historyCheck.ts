@@ -73,8 +73,8 @@ function isAuthentic(node: NodeState, block: FinalBlock): boolean {
   const { blockId, header, certificate } = block;
   const known = ancestorAt(node.catchUp.ancestry, header.height);
   if (known !== null) return known === blockId;
-  // Below `kept.height`, pruning has left only the blocks that change the validator set. Clients use such a block only
-  // to learn the next set, so it is enough to check that the block names the right set.
+  // In the pruned part of the chain, check only that the block names the right next validator set. Only blocks that
+  // change the set remain there, and clients use them only to learn the next set.
   if (header.height < node.kept.height) return header.seatsAfter === finalTableAt(node, header.height + 1).setHash;
   return certificate !== null && certificateChecks(block, node) !== null && hasHonestSigner(node, certificate);
 }
