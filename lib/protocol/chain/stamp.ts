@@ -1,10 +1,10 @@
 /**
- * P40: "stamps" a block's random seed (`seedAfter`), which means replacing the end of the seed with a hash of the
- * chain's parameters.
+ * P40: stamps a block's random seed, `seedAfter`. Stamping replaces the end of the seed with a hash of the chain's
+ * parameters.
  *
  * Once a table's parameters have been amended, each block that changes the validator set must also commit to the
- * parameters of the next set. The hash goes into the seed because the header has no field for it. No field can be
- * added, because the genesis fixes the header's version.
+ * parameters of the next set. The hash goes into the seed because the genesis fixes the header's format, and that
+ * format has no field for the hash.
  */
 import { fromHex } from "@/lib/base/bytes";
 import { idOf, type Seed } from "./ids";

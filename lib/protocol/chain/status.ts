@@ -17,9 +17,9 @@ export interface Status {
   readonly round: Round;
   readonly attestation: AttestationCertificate | null;
   /**
-   * A bitmap in which bit r is set if the sender has the nullification certificate of round r. Trailing zero bytes are
-   * omitted. After a revival (restart of a stuck table), round numbers may jump to a new range of 8,192 rounds, called
-   * an era. Bit 0 stands for the first round of the sender's current era (era.ts).
+   * A bitmap of the rounds for which the sender has a nullification certificate. Trailing zero bytes are omitted. Bit 0
+   * stands for the first round of the sender's current era. An era is a range of 8,192 rounds, and only a revival
+   * starts a new one (era.ts).
    */
   readonly nullified: Bytes;
   readonly voteFloor: Height;
@@ -41,9 +41,8 @@ export interface SeenOfRound {
 }
 
 /**
- * The maximum size of the bitmap `Status.nullified`. The bitmap has one bit per round, so this size limits a height to
- * 8,192 rounds (per era, see era.ts). Even with the fastest timing preset, that many rounds take more than a day (P14,
- * P23).
+ * The maximum size of `Status.nullified`, a bitmap with one bit per round (P14, P23). This size limits a height to
+ * 8,192 rounds in each era (era.ts). That many rounds take more than a day, even with the fastest preset.
  */
 export const NULLIFIED_BYTES_MAX = 1024;
 export const ROUNDS_MAX = 8 * NULLIFIED_BYTES_MAX;

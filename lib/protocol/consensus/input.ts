@@ -24,9 +24,8 @@ export interface Instant {
 export type Input =
   | { readonly type: "message"; readonly from: PeerId; readonly message: VerifiedMessage }
   /**
-   * A peer's Status that arrived before this node had synced up to its trusted checkpoint (P34). The node cannot trust
-   * the Status yet, so the core learns nothing from it. The core only sends the peer the messages that the peer lacks
-   * (P13).
+   * A peer's Status that arrived before this node reached its trusted checkpoint (P34). The core only sends the peer
+   * the messages that the peer lacks (P13). The core does not trust the Status, and learns nothing from it.
    */
   | { readonly type: "untrustedStatus"; readonly from: PeerId; readonly status: Status }
   /** A peer has connected. `seat` is null for an observer. */
@@ -51,9 +50,9 @@ export type Input =
   /** The response to `checkBlock`, once the runtime has all transactions of the block. */
   | ({ readonly type: "blockChecked"; readonly parentId: BlockId; readonly fault: Rejection | null } & BuiltBlock)
   /**
-   * P38: the runtime permits this validator to attest the block. On a table with sealed (encrypted) transactions, a
-   * valid block needs this permission too. The runtime may withhold it, for example until this validator's decryption
-   * shares ("answers") for earlier blocks are on the chain.
+   * P38: the runtime permits this validator to attest the block. On a table with sealed transactions, even a valid
+   * block needs this permission. For example, the runtime may wait until the chain contains this validator's "answers"
+   * for earlier blocks. Answers are decryption shares.
    */
   | { readonly type: "answered"; readonly blockId: BlockId }
   /**
@@ -87,7 +86,7 @@ export type Input =
   | { readonly type: "exitIdle" }
   /**
    * P17: this validator may have lost its votes, because its store is damaged. Either a record fails its checksum, or
-   * the birth mark (a hash that is written when the store is created) is missing.
+   * the birth mark is missing. The birth mark is a hash that is written when the store is created.
    */
   | { readonly type: "forgot" }
   /**
@@ -105,9 +104,8 @@ export interface Seating {
   /** This node's seat, or null for an observer. */
   readonly seat: Seat | null;
   /**
-   * This node's seat in the validator set that decided the new tip. Usually that is the seat that the core already
-   * knows (`state.seat`). The two can differ if block sync has jumped ahead to a recent block (P22), and a skipped
-   * block has renumbered the seats.
+   * This node's seat in the validator set that decided the new tip. It usually equals `state.seat`. The two can differ
+   * if sync has jumped over a block that renumbered the seats (P22).
    */
   readonly seatAtTip: Seat | null;
   readonly peers: ReadonlyMap<PeerId, Seat | null>;

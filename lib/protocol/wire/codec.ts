@@ -166,8 +166,8 @@ const txsPart = listUpTo(TXS_PER_MESSAGE_MAX, transactionPart);
 const afterPart = listUpTo(TXS_PER_MESSAGE_MAX, predecessorPart);
 
 /**
- * The encoding of a `transactions` message. The fields after the transactions are optional, for compatibility with the
- * previous release. A sender of that release omits them until it has received an empty `hello` from the receiver.
+ * The encoding of a `transactions` message. The fields after the transactions are optional, because a node of the
+ * previous release may omit them. Such a node sends those fields only to a peer that has sent it an empty `hello`.
  */
 const transactionsPart: Part<TransactionsMessage> = refine<TransactionsMessage>(
   {
@@ -281,12 +281,12 @@ const blockMembers = ({ finality }: CertificateParts) => {
  * instead of rejecting them as a malformed `hello`.
  */
 const UPGRADE_NOTICE = concatBytes(
-  // Wire version 1, a `hello` with a genesis, genesis version 3.
+  // The four bytes mean: wire version 1, type `hello`, a genesis follows, genesis version 3.
   Uint8Array.of(1, 16, 1, 3),
   pack(roomCodePart, "00000000"),
   pack(namePart, "-"),
-  // The genesis parameters that have a fixed position, all zero. Then a list of one named parameter, whose value is
-  // empty.
+  // The next 33 bytes set all fixed-position genesis parameters to zero. A list of named parameters follows. It has one
+  // entry, with an empty value.
   new Uint8Array(33),
   Uint8Array.of(0, 0, 0, 1),
   pack(textUpTo(32), "amended: upgrade Roundtable"),

@@ -17,8 +17,8 @@ export const TABLES = [
   "certificates",
   "candidates",
   /**
-   * The bodies of final blocks and of candidates (proposed blocks that are stored with a vote, and are not final yet).
-   * Both are keyed by height and block ID, so a body need not move when its block becomes final.
+   * The bodies of final blocks and of candidates. A candidate is a proposed block that is stored with a vote. The key
+   * contains the height and the block ID, so a body need not move when its block becomes final.
    */
   "bodies",
   "blocks",
@@ -82,9 +82,11 @@ export interface Engine {
   readonly isAlone?: true;
   read<T>(tables: readonly TableName[], body: (reader: Reader) => Promise<T>): Promise<T>;
   /**
-   * Runs `body`, which reads, and then applies the changes that `body` returns, in order and atomically. No other
-   * database transaction on the same `tables` runs in between. If `body` throws, nothing is changed. If the write
-   * itself rejects, nothing was changed either, unless the error's code is `failed`: then the outcome is unknown.
+   * Runs `body`, and then applies the changes that `body` returns, in order and atomically. `body` may only read. No
+   * other database transaction on the same `tables` runs in between.
+   *
+   * If `body` throws, nothing is changed. If the write fails with the code `failed`, its outcome is unknown. Any other
+   * code means that nothing was changed.
    */
   write<T>(
     tables: readonly TableName[],
@@ -92,12 +94,12 @@ export interface Engine {
     body: (reader: Reader) => Promise<Planned<T>>,
   ): Promise<T>;
   /**
-   * A faster form of `write` that does not wait for a read first. It inserts the `fresh` records, whose keys must not
-   * exist yet, and applies `changes`, with `strict` durability. That takes one round trip instead of two, which matters
-   * if the database runs in another process. An engine that would gain nothing omits the method.
-   * @param seen the database table and key of a record to read in the same database transaction
-   * @returns that record's value from just before the write. If a key of `fresh` already exists, returns undefined and
-   *   changes nothing.
+   * Inserts the `fresh` records, applies `changes` and reads one record, all in one database transaction with `strict`
+   * durability. This method needs one round trip to the database, and `write` needs two. An engine that would gain
+   * nothing omits the method.
+   * @param fresh records whose keys must not exist yet. If a key exists, the method changes nothing and returns
+   *   undefined.
+   * @param seen the record to read. The result holds its value from just before the write.
    */
   add?(
     tables: readonly TableName[],

@@ -104,8 +104,8 @@ export function dropRunsBelow(engine: Engine, shape: Shape, logIndex: number): P
 }
 
 /**
- * Deletes one of the index's hash tables (a run) after a look-up has failed to read the given bucket of that run. The
- * bucket is first read again, in the same database transaction. If the bucket is readable this time, the run is kept.
+ * Reads a bucket again after a look-up has failed to read it. If the bucket is still missing or damaged, deletes the
+ * run that contains it. Both steps happen in one database transaction.
  */
 export const dropRun = (engine: Engine, run: RunId, bucket: number): Promise<void> =>
   engine.write(["runs", "buckets"], "relaxed", async (reader) => {

@@ -51,11 +51,12 @@ const isLinked = ({ peers }: NodeState, { signingKey }: Validator): boolean =>
 function priorityOf(node: NodeState, { id, change, approvals }: SeatRequest): number {
   const { own, vouches, leaving } = node.seating;
   if (own?.id === id) return 5;
-  // Rank the request by signals that a single faulty validator cannot forge:
+  // Rank the request mainly by signals that a single faulty validator cannot forge:
   // - A removal ranks higher if the validator being removed has approved it.
   // - A request to join ranks higher if this node's operator trusts the newcomer, or if the newcomer is connected to
   //   this node.
-  // An approval that is marked as manual (`vouched`) adds only 1, because a single faulty validator can sign one.
+  // A `vouched` approval says that the approver's operator trusts the newcomer. Such approvals add only 1 in total,
+  // because a single faulty validator can sign one.
   if (change.type === "remove") return approvals.has(change.seat) ? 3 : 0;
   if (vouches.has(change.newcomer.signingKey) || leaving?.successor === change.newcomer.signingKey) return 4;
   const vouched = [...approvals.values()].some((approval) => approval.vouched) ? 1 : 0;

@@ -1,16 +1,17 @@
 /**
- * P43: revives a stuck table. A table is stuck if so many validators have lost memory (their stored votes) that the
- * others cannot form a quorum. All validators take part in a revival, except those that the operators name as absent.
- * The participants agree in three steps on the round in which the table continues:
+ * P43: revives a stuck table. A table is stuck if so many validators have lost their stored votes that the others
+ * cannot form a quorum. All validators take part in a revival, except those that the operators name as absent. The
+ * participants agree in three steps on the round in which the table continues:
  * 1. Each participant publishes a report of its round and its newest finality vote. All reports together form the plan.
  * 2. Each participant promises to follow the plan: it stores the plan, stops voting at this height, and tells its
  *    peers.
  * 3. Once all participants have promised the same plan, each one resumes voting. The code calls this opening the plan.
  *
- * A survivor is a participant that has not lost memory. With at most n − q survivors, possibly none of them voted for
- * the newest final blocks, so the revival may lose those blocks. Such a revival continues in a new era, which is a
- * range of round numbers that the table has not used before. A vote's round then shows whether the vote was cast before
- * or after the revival.
+ * A survivor is a participant that still has its stored votes. A revival with at most n − q survivors may lose the
+ * newest final blocks, because a quorum could have finalized them without any survivor.
+ *
+ * An era is a range of round numbers. A revival that may lose blocks continues in a new era. A vote's round then shows
+ * whether the vote was cast before or after the revival.
  */
 
 import { type Bytes, fromHex } from "@/lib/base/bytes";
@@ -39,8 +40,8 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 
 /**
- * Returns this node's seat. Unlike `core.seat`, the result stays set if the validator has become an observer because it
- * has lost its stored votes. That happens at a table of at most three validators, where it cannot recover (P17).
+ * Returns this node's seat, even if the validator has become an observer after losing its stored votes. That happens at
+ * a table of at most three validators, and sets `core.seat` to null (P17).
  */
 export const heldSeat = ({ core, table, signingKey }: NodeState): Seat | null =>
   core.seat ?? (core.hasLostSeat && signingKey !== null ? seatOf(table, signingKey) : null);
@@ -56,10 +57,9 @@ export function lostUntilOf(node: NodeState): Height {
 }
 
 /**
- * Returns the revival (restart of a stuck table) that this validator is committed to, or null. A validator is committed
- * from the moment it promises to follow the revival's plan, and stays committed after it resumes voting. For a revival
- * at height h, the result becomes null only when block h + 2 is final. Until then, a peer that is one height behind may
- * still need to hear of the revival.
+ * Returns the revival that this validator has promised to follow, or null. The function still returns the revival after
+ * voting has resumed, because a peer that is one height behind may need to hear of it. For a revival at height h, the
+ * result becomes null when block h + 2 is final.
  */
 export const boundOf = ({ core: { revival, tip } }: NodeState): Revival | null =>
   revival !== undefined && tip.height <= revival.height + 1 ? revival : null;
@@ -75,9 +75,9 @@ export const stuckOf = (node: NodeState, without: readonly PublicKey[] = []): St
   lackOf(node, without, node.table.n - node.table.q);
 
 /**
- * Returns the validators that cannot vote, even if the others still seem to form a quorum (unlike {@link stuckOf}).
- * Returns null if all validators can vote, or if those that cannot are merely offline. A table that seems to have a
- * quorum may really be stuck, because a faulty validator can falsely claim to be voting.
+ * Like {@link stuckOf}, but also reports a table that still seems to have a quorum. Such a table may really be stuck,
+ * because a faulty validator can falsely claim to be voting. Returns null if every validator either can vote or is
+ * merely offline.
  */
 export const weakenedOf = (node: NodeState): Stuck | null => lackOf(node, [], 0);
 
@@ -101,9 +101,11 @@ function lackOf(node: NodeState, without: readonly PublicKey[], tolerated: numbe
   const lost = seats.filter((seat) => (linked.get(seat)?.lostUntil ?? 0) > core.current.height);
   const absent = seats.filter((seat) => !linked.has(seat));
   const others = seats.filter((seat) => linked.has(seat) && !lost.includes(seat));
-  // Validators can vote together only if they start this height in the same round, so collect each validator's first
-  // round in `starts`. The entry is 0 if the validator is in no revival, the revival's round if the validator has
-  // resumed voting after a revival, and null if a revival keeps the validator from voting.
+  // Validators can vote together only if they start this height in the same round. `starts` holds that round for each
+  // validator:
+  // - 0 if the validator is in no revival
+  // - the revival's round if the validator has resumed voting
+  // - null if a revival keeps the validator from voting
   const revivalOf = (seat: Seat) => revivalAt({ revival: linked.get(seat)?.bound ?? undefined }, core.current.height);
   const starts = others.map((seat) => {
     const revival = revivalOf(seat);
@@ -136,10 +138,9 @@ function expectsBlocks({ sync, core, joining, catchUp, finalized }: NodeState): 
 }
 
 /**
- * True if a revival has failed because a block is missing. A participant may report that it has cast a finality vote
- * (precommit) for a block. The revived table must then finalize that block (`Plan.vote`), and needs both the block and
- * its attestation certificate (a quorum of prevotes). If either is still missing after the revival's first round, that
- * participant has lied or has left.
+ * True if a revival has failed because the block of `Plan.vote` is unavailable. To finalize that block, the table needs
+ * the block and its attestation certificate. If either is still missing after the revival's first round, the
+ * participant that reported the vote has lied or has left.
  */
 function lacksKeptBlock({ core: { revival, current } }: NodeState): boolean {
   if (revival?.height !== current.height || revival.finalRound === null || current.round <= revival.round) return false;
@@ -167,10 +168,9 @@ export function validateRevival(node: NodeState, tipId: BlockId, without: readon
 }
 
 /**
- * Returns an error if a participant in the revival runs a software version older than 3.0.0. Call this function only
- * for a revival that may lose blocks. Such a revival is safe only in a new era (range of round numbers), and older
- * versions can vote only in era 0. There is no fallback to era 0, because a faulty validator could trigger that unsafe
- * fallback by claiming to run an old version.
+ * Returns an error if a participant runs a release older than 3.0.0. Call this function only for a revival that may
+ * lose blocks. Such a revival is safe only in a new era, and older releases can vote only in era 0. Never fall back to
+ * era 0: a faulty validator could force the fallback by claiming to run an old release.
  */
 function validateReleases({ table, peers }: NodeState, without: readonly PublicKey[]): string | undefined {
   for (const { seat, standing } of peers.values()) {
@@ -193,13 +193,14 @@ export function requestRevival({ node, now }: Context, without: readonly PublicK
 }
 
 /**
- * Limits how many rounds a revival may skip. A height has a finite number of rounds, and a validator that has promised
- * to continue in some round never returns to an earlier one. Without a limit, one participant could use up all rounds
- * by reporting a very high round. The value sets three limits:
- * - Each revival request from the operator lets this validator skip this many more rounds.
- * - A revival must leave a height's last rounds unused: this many for each participant beyond a quorum. If a faulty
- *   participant makes the revival fail, those rounds remain for another revival without that participant.
- * - Each request also lets this validator skip this many more eras (ranges of round numbers). See `isEraPossible`.
+ * Limits how far a revival may skip ahead:
+ * - Each request from the operator lets this validator skip this many more rounds.
+ * - Each request also lets this validator skip this many more eras (`isEraPossible`).
+ * - The plan must leave this many rounds unused for each participant beyond a quorum. If a faulty participant makes the
+ *   revival fail, the others can use those rounds to try again.
+ *
+ * Without these limits, one false report could use up all rounds of a height. A validator never returns to a round
+ * below the one that it has promised.
  */
 const ROUNDS_PER_REQUEST = 256;
 
@@ -226,8 +227,9 @@ const isOpened = ({ core, seating }: NodeState): boolean =>
   (seating.requests.revival?.promised ?? null) !== null && core.revival?.isOpen === true;
 
 /**
- * Returns each participant's report for the revival, and the plan that the participant has promised, in seat order. The
- * entry is null if the participant has not asked for the same revival (the same tip and absent validators).
+ * Returns each participant's report and promise, in seat order. The entry is null unless the participant has requested
+ * the same revival as this validator. Two revivals are the same if they name the same tip and the same absent
+ * validators.
  */
 export function participantsOf(node: NodeState, own: RevivalStanding): ReadonlyMap<Seat, RevivalStanding | null> {
   const { tipId, without } = own.report;
@@ -246,9 +248,11 @@ export interface Plan {
   readonly id: string;
   readonly round: Round;
   /**
-   * The newest finality vote (precommit) that any participant has reported; null if there is none. The revived table
-   * finalizes the block of this vote, unless a quorum had voted to give up the vote's round. If the revival may lose
-   * final blocks (`survivors` is at most n − q), a vote counts only if its voter still has the block.
+   * The newest finality vote in the participants' reports, or null if there is none. The revived table finalizes this
+   * vote's block. The table may choose another block only if a quorum gave up the vote's round.
+   *
+   * If at most n − q participants still have their stored votes, the revival may lose final blocks. A vote then counts
+   * only if its voter still has the block.
    */
   readonly vote: RevivalReport["vote"];
   readonly survivors: number;
@@ -285,19 +289,19 @@ function eraByClocks(reports: readonly RevivalReport[]): number {
 }
 
 /**
- * The number of hexadecimal digits in each half of a revival plan's ID. The first half is a hash of the times of the
- * operators' requests (`nonce`), so it changes only when an operator makes a new request. The second half is a hash of
- * the participants' whole reports.
+ * The number of hexadecimal digits in each half of a plan's ID. The first half is a hash of each report's `nonce`, so
+ * it changes only when an operator makes a new request. The second half is a hash of the whole reports.
  */
 const HALF = 32;
 const hasOtherRequests = ({ promised }: RevivalStanding, { id }: Plan): boolean =>
   promised !== null && !promised.startsWith(id.slice(0, HALF));
 
 /**
- * Advances the revival after every input. Once all participants have sent their reports, this validator promises to
- * follow the plan that results from the reports. Once all have promised the same plan, the validator resumes voting
- * (opens the plan). Returns the data that the caller must store in the same write as the operator's requests, so that
- * the data is durable before any vote that the revival allows.
+ * Advances the revival after every input. Once all participants have reported, this validator promises the plan. Once
+ * all have promised the same plan, the validator resumes voting.
+ *
+ * The caller must store the returned batch in the same write as the operator's requests. The batch must be durable
+ * before the validator votes under the plan.
  */
 export function pumpRevival(context: Context): WriteBatch | undefined {
   const { node } = context;
@@ -311,12 +315,13 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   const standings = [...participantsOf(node, own).values()];
   if (!standings.every((each) => each !== null)) return;
   const plan = planOf(node, standings);
-  // The plan is computed from all participants' reports, so it may have changed since this validator promised to follow
-  // it. There are two cases:
-  // - An operator has made a new request. Peers may already have voted under the old plan, so this validator starts
-  //   over: `refresh` rebuilds its report and clears `promised`.
-  // - Only a participant's report has changed. That participant had not promised the old plan, so no peer has voted
-  //   under it. This validator keeps its report, because a new report would change the plan again, possibly forever.
+  // The plan may have changed since this validator promised it:
+  // - If an operator has made a new request, withdraw the promise and report again. Peers may have opened the old plan
+  //   and voted under it.
+  // - If only another participant's report has changed, keep this validator's report. A new report would change the
+  //   plan again, possibly forever.
+  // The second case is safe because of two rules. A promise fixes a participant's report, and a plan opens only when
+  // all participants have promised it. So a changed report shows that the old plan never opened.
   if (hasOtherRequests(own, plan)) return refresh(node, own);
   if (!isPossible(node, plan, standings.length) || !isEraPossible(context, own.report, plan, standings)) return;
   if (standings.some((each) => hasOtherRequests(each, plan))) return;
@@ -340,9 +345,9 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
 /**
  * True if this validator may promise to follow the revival plan. Both of these conditions must hold:
  * - The plan's round is within the limits described at `ROUNDS_PER_REQUEST`.
- * - If the plan has a finality vote, this validator holds an attestation certificate from that vote's round or a later
- *   one. The table cannot continue without the certificate. If the participant that reported the vote is honest, it has
- *   the certificate and sends it to its peers.
+ * - If the plan has a finality vote, this validator holds an attestation certificate of that round or a later round.
+ *
+ * The table cannot continue without that certificate. An honest voter has the certificate and sends it to its peers.
  */
 function isPossible({ core: { current }, seating, table }: NodeState, { round, vote }: Plan, seats: number): boolean {
   const reach = Math.max(seating.requests.reach, roundInEra(current.round) + ROUNDS_PER_REQUEST);
@@ -351,11 +356,11 @@ function isPossible({ core: { current }, seating, table }: NodeState, { round, v
 }
 
 /**
- * True if this validator may enter the era (range of round numbers) in which the revival plan continues.
+ * True if this validator may enter the plan's era.
  *
- * If more than n − q participants (`survivors`) still have their stored votes, the revival starts no new era. If the
- * plan's era is nevertheless later than this validator's, the validator must have missed an earlier revival. It then
- * enters that era only if more than f participants report the era, because at least one of them is honest.
+ * A plan with more than n − q survivors starts no new era. Its era can still be later than this validator's, if the
+ * validator has missed an earlier revival. In that case more than f participants must report the era, so that at least
+ * one of those reports is honest.
  */
 function isEraPossible(
   { node, now }: Context,
@@ -368,10 +373,9 @@ function isEraPossible(
   if (era <= eraOf(own.round)) return true;
   if (plan.survivors > table.n - table.q)
     return all.filter(({ report }) => eraOf(report.round) === era).length > table.f;
-  // Limit how many eras (ranges of round numbers) the revival may skip. The limit, `reach`, is counted from the era
-  // that this validator is in, or from the era that its clock gives (`eraAt`) if that is later. Do not count from an
-  // era that the validator has only promised to enter, or a faulty validator could raise the limit with each new
-  // report.
+  // Skip fewer than `reach` eras. Count from this validator's current era or from its clock's era, whichever is later.
+  // An era that the validator has only promised must not count. Otherwise a faulty validator could raise the limit with
+  // each new report.
   return era < Math.min(Math.max(eraOf(core.current.round), eraAt(now.wallMs)) + seating.requests.reach, ERAS_MAX);
 }
 
