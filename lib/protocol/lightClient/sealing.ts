@@ -10,17 +10,16 @@ import { isStamped } from "@/lib/protocol/chain/stamp";
 export type Placed = Pick<Receipt, "sealed" | "steps" | "height" | "tx">;
 
 /**
- * Returns the parameters with which `isEnvelope` can tell whether the receipt's transaction is sealed (encrypted). Use
- * the result for nothing else. Its `sealedMax` shows whether sealing was enabled, but may not be the limit that applied
- * at the transaction's block.
+ * Returns the parameters to pass to `isEnvelope` for the receipt's transaction. Use `sealedMax` only to tell whether
+ * sealing was enabled at the transaction's block. The actual limit at that block may have been different.
  */
 export const sealingOf = (receipt: Placed): Pick<Params, "sealedMax"> =>
   sealingStep(receipt)?.params ?? receipt.sealed.genesis.params;
 
 /**
- * Finds the step whose parameters tell whether sealed (encrypted) transactions were allowed in the transaction's block.
- * A step is a change of the validator set or of the table's parameters, and the last step before that block decides.
- * Returns undefined if the genesis is enough to tell, for example because the parameters had never changed.
+ * Returns the last step before the transaction's block. A step is a change of the validator set or of the table's
+ * parameters. The step's parameters tell whether the block could contain sealed transactions. Returns undefined if the
+ * genesis is enough to tell, for example because the parameters had never changed.
  */
 export function sealingStep({ sealed: { genesis }, steps, height, tx }: Placed): SeatStep | undefined {
   // No step is needed in two cases. Either the genesis already enables sealing, which can never be turned off again. Or

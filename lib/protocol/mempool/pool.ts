@@ -17,9 +17,11 @@ import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 
 /**
- * Identifies a lane, which is one queue of the mempool. `own` holds local submissions, and a guest is an observer. A
- * validator's lanes are named by its signing key and not by its seat number, so that the seat's next holder does not
- * inherit them.
+ * Identifies a lane, which is one queue of the mempool.
+ * - `own` holds local submissions.
+ * - A `guest` lane holds an observer's transactions.
+ * - A `seat` lane holds a validator's transactions, and an `answers` lane holds its decryption shares. Both names
+ *   contain the validator's signing key, so that the seat's next holder does not inherit the lanes.
  */
 export type LaneId = "own" | GuestLane | AnswerLane | `seat ${string}`;
 export type AnswerLane = `answers ${PublicKey}`;
@@ -62,9 +64,8 @@ export const isOfAnswers = (lane: LaneId): lane is AnswerLane => lane.startsWith
 /** Which peer delivered a transaction to a lane, and which earlier transactions it must follow. */
 export interface Source {
   /**
-   * The peer that delivered the transaction. If a peer says that B must follow A, B can enter the lane only if A's
-   * `from` is that same peer. Null if no peer's delivery counts: for example, for a local submission, or after the peer
-   * has lost its mempool.
+   * The peer that delivered the transaction. A peer can make a later transaction follow this one only if `from` is that
+   * peer. Null for a local submission, for example, or if the peer has since lost its mempool.
    */
   from: PeerId | null;
   /**
@@ -91,8 +92,8 @@ export interface Pooled extends Source {
   /** The number of transactions that entered the lane before this one. */
   readonly position: number;
   /**
-   * True once this node has sent the transaction to a peer in this lane's order, or has told a peer that another
-   * transaction must follow it. {@link sendingLane} uses the flag to keep telling peers the same order.
+   * True once this node has told a peer the transaction's place in this lane: what it follows, or what follows it.
+   * {@link sendingLane} then keeps choosing this lane, so that all peers learn the same order.
    */
   isSent: boolean;
   /** When this node first tried to forward the transaction to its peers, on the monotonic clock. */
@@ -138,9 +139,8 @@ interface Lane {
   last: TxId | null;
   entered: number;
   /**
-   * For each other lane, how far {@link isCovered} has compared that lane's order with this lane's order, so that the
-   * next comparison can resume there. `id` is the last transaction that matched. `here` is its position in this lane,
-   * and `there` is the position reached in the other lane.
+   * Where {@link isCovered} resumes its comparison of this lane with each other lane. `id` is the last transaction that
+   * matched, and `here` is its position in this lane. `there` is the position reached in the other lane.
    */
   readonly matches: Map<LaneId, { id: TxId; here: number; there: number }>;
   /**
@@ -297,8 +297,8 @@ export function emptyPool(pool: Pool): void {
 }
 
 /**
- * Remembers that a peer has delivered a transaction that was already final. If the peer then says that its next
- * transaction must follow this one, the next transaction can enter the peer's lane without waiting.
+ * Records that a peer has delivered transaction `id`, which is already final. A transaction enters a peer's lane only
+ * after the peer has delivered the one before it. With this record, the transaction after `id` need not wait.
  */
 export function pass(pool: Pool, lane: LaneId, id: TxId, source: Source): void {
   remember(laneIn(pool, lane).passed, id, source, PASSED_MAX);
@@ -315,13 +315,11 @@ export function entryOf(pool: Pool, id: TxId): Pooled | undefined {
 }
 
 /**
- * Chooses the predecessor to send with transaction `id`. The predecessor tells the receiver which transaction must come
- * before `id`. Predecessors form a chain, and the chain from `id` must include every earlier transaction in `id`'s lane
- * (mempool queue). Returns null if no earlier transaction is pending.
- *
- * Returns undefined if `id` is not in the pool, or if no choice gives a complete chain at present. For example, lane 1
- * holds A, B, C, and lane 2 holds only B. If this node sends B as part of lane 2, B has no predecessor. C then cannot
- * name B, because the chain from C would end at B and miss A.
+ * Chooses the predecessor to send with transaction `id`. A predecessor is the transaction that the receiver must put
+ * before `id`. Each predecessor names its own predecessor, so they form a chain. That chain must include all earlier
+ * transactions in the lane of `id`.
+ * @returns null if no earlier transaction is pending. Undefined if `id` is not in the pool, or if every choice would
+ *   leave a transaction out of the chain (see {@link isCovered}).
  */
 export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined {
   if (!pool.laneOf.has(id)) return undefined;
@@ -335,14 +333,14 @@ export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined
 }
 
 /**
- * True if this node may tell peers that `end` is the predecessor of the next transaction in lane `laneId`. For example,
- * the lane holds A, B, C, and `end` is B. C may name B only if B's chain of predecessors includes A.
+ * True if the chain of predecessors from `end` includes all earlier transactions in lane `laneId`. The next transaction
+ * in the lane may then name `end` as its predecessor. The check ignores local submissions.
  *
- * The chain can miss A only if B is in a second lane too, and this node sends B in that lane's order (`sendingLane`).
- * So this function checks that the second lane also has A and B, in the same order. Local submissions are ignored.
+ * The chain can have a gap if this node sends `end` as part of another lane. For example, this lane holds A, B, C, and
+ * the other lane holds only B. B then has no predecessor. If C named B, the receiver would not wait for A.
  *
- * The check starts at the front of the lane, and not just a few transactions before `end`. Any transaction in between
- * may become final first, and the chain must still reach the older transactions afterwards.
+ * The function therefore checks that the other lane has the same transactions up to `end`, in the same order. It checks
+ * from the front of the lane, because the chain must stay complete when a transaction in the middle becomes final.
  */
 function isCovered(pool: Pool, laneId: LaneId, end: TxId): boolean {
   const otherId = sendingLane(pool, end);
@@ -362,12 +360,12 @@ function isCovered(pool: Pool, laneId: LaneId, end: TxId): boolean {
 }
 
 /**
- * Finds a substitute when `end` cannot be named as the predecessor of the next transaction in `lane` (`isCovered`). For
- * example, `lane` holds A, B, C, and `end` is B. This node sends A and B in the order of another lane, which holds B,
- * A. If C named B, a receiver would not wait for A. So C names A, which in turn names B.
+ * Finds a predecessor to name instead of `end`, when {@link isCovered} is false. Takes the transactions of `lane` up to
+ * `end`, and returns the one that comes last in their sending lane. Returns undefined if they have different sending
+ * lanes.
  *
- * In general, this node must send all of `lane`'s transactions up to `end` in the order of one other lane. The result
- * is whichever of them comes last in that lane. Returns undefined if they are sent in the orders of several lanes.
+ * For example, `lane` holds A, B, C, and `end` is B. The sending lane of A and B holds them in the order B, A. The
+ * result is A, so C names A, and A names B.
  */
 function lastCopy(pool: Pool, lane: LaneId, end: TxId): TxId | undefined {
   const other = sendingLane(pool, end);
@@ -381,12 +379,13 @@ function lastCopy(pool: Pool, lane: LaneId, end: TxId): TxId | undefined {
 }
 
 /**
- * A transaction can be in several lanes (mempool queues). This function returns the lane whose order this node reports
- * to peers when it sends the transaction. That is normally the primary lane (`pool.laneOf`).
+ * Returns the transaction's sending lane: the lane whose order this node reports to peers. That is normally the primary
+ * lane, `pool.laneOf`.
  *
- * If a peer delivers a transaction and a local client then submits it too, the primary lane changes to `own`. The
- * result is still the peer's lane in two cases: this node has already reported that lane's order (`isSent`), or it is
- * still storing the submission.
+ * The exception is a transaction that a peer delivered and a local client then submitted too. Its sending lane remains
+ * the peer's lane in two cases:
+ * - This node is still storing the submission.
+ * - This node has already reported the order of the peer's lane (`isSent`).
  */
 function sendingLane(pool: Pool, id: TxId): LaneId {
   const lane = present(pool.laneOf.get(id), "a pending transaction");

@@ -91,12 +91,12 @@ export const addSubmission = (node: NodeState, id: TxId, tx: Transaction, isChan
 /**
  * Builds the write that stores these submissions.
  *
- * A duplicate submission is normally written again. The node may respond only once the transaction is durable, and the
- * write of the first submission may still be in progress.
+ * The write normally includes duplicates. The node may respond only once a transaction is durable, and the first write
+ * may still be in progress.
  *
- * On a table with a deduplication window, a duplicate is left out if its first write has finished. There, a second
- * write could do harm. The node deletes the stored transaction when the transaction becomes final, or when the node
- * skips ahead to a recent block. A write after that deletion would bring the transaction back as pending.
+ * On a table with a deduplication window, the write omits duplicates that are already stored. The node deletes a stored
+ * transaction when it becomes final, or when the node skips ahead. A second write could follow that deletion, and store
+ * the transaction as pending again.
  */
 export const batchOf = ({ pool, table }: NodeState, taken: readonly Storing[]): WriteBatch => ({
   pool: taken
@@ -169,10 +169,9 @@ export function poolChanged(context: Context): void {
  * Sends a peer the requested transactions that this node has in memory, up to a size limit. Skips transactions that may
  * already be on their way to the peer. The peer gets any remaining transactions from other peers or through sync.
  *
- * S40: an observer gets only the transactions that a proposed or final block lists, unless the observer forwards
- * transactions for this node. The reason is that a response with a pending transaction also names the ID of the
- * transaction before it (its predecessor). An observer that knew one ID could otherwise fetch all earlier pending
- * transactions, one after another.
+ * S40: only validators, and observers that forward for this node, get transactions from the mempool. Other observers
+ * get only the transactions of a proposed or final block. Each pending transaction is sent with the ID of the one
+ * before it, so an observer could otherwise use one ID to fetch all earlier pending transactions.
  */
 export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): void {
   const { node } = context;
@@ -186,11 +185,9 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     const tx = (getsPending ? pooledTx(node.pool, id) : undefined) ?? bodyIn(node.blocks.assembly, id) ?? final.get(id);
     const isNews = (named: TxId | null | undefined) => ![named, undefined].includes(predecessorToSend(node.pool, id));
     if (tx === undefined) continue;
-    // Normally this node ignores a request for a transaction that it has already sent and that may still be in transit.
-    // It sends a second copy only if `takeRequest` sees a reason, such as an urgent request. A request is urgent if
-    // this node is a validator and a proposed block lists the transaction. For a large transaction, a round must also
-    // have failed at this height, because a needless large copy would delay the next round and so provoke more
-    // requests.
+    // An urgent request can get a second copy while the first may still be in transit. A validator treats a request as
+    // urgent if a proposed block lists the transaction. A large transaction becomes urgent only after a round has
+    // failed at this height, because a needless large copy would delay the next round.
     const isWorthIt = hasRoundFailed || encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
     const isUrgent = isWorthIt && node.core.seat !== null && bodyIn(node.blocks.assembly, id) !== undefined;
     if (sent !== undefined && !takeRequest(sent, id, context.now.monotonicMs, isNews, isUrgent)) continue;
@@ -198,9 +195,8 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     if (bytes > RESPONSE_BYTES_MAX) break;
     bodies.set(id, tx);
   }
-  // Decide whether the response gets the flag `toAll`, which tells the requester not to forward the transactions. Only
-  // an observer sets the flag, and only on its own transactions, which it has already announced to the other
-  // validators. The observer omits the flag if it has chosen the requester to forward its transactions (`forwarders`).
+  // An observer has already announced its own transactions to its validators. It therefore sets the flag `toAll`, which
+  // tells the requester not to forward them. The validators that it has chosen as `forwarders` get no flag.
   const to = node.core.seat === null ? towardsSeats(context) : [];
   const isAnnounced = to.includes(from) && [...bodies.keys()].every((id) => isOwn(node.pool, id));
   const forwarders = spreadersAmong(context, to) ?? forwardersAmong(node, to);

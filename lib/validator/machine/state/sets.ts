@@ -112,12 +112,12 @@ export function enterSet(node: NodeState, set: ValidatorSet, tipHeight: Height =
 }
 
 /**
- * P34: true if this node should ignore a certificate that conflicts with its chain, instead of halting on a fork.
- * Former validators can still sign a conflicting block at an old height (a long-range attack). The node therefore
- * ignores a certificate in either of these cases:
- * 1. The certificate's height is at or below the trusted checkpoint.
- * 2. At most f of the signers are current validators, and the certificate's height is at or below `settledHeight`. That
- *    is the height of this node's tip when the node was last fully synced.
+ * P34: true if this node should ignore a conflicting certificate instead of halting on a fork. Former validators can
+ * still sign a block at an old height, which is a long-range attack.
+ *
+ * `settledHeight` is the height at which this node was last fully synced. The node ignores a certificate in two cases:
+ * 1. The certificate is at or below the trusted checkpoint.
+ * 2. The certificate is at or below `settledHeight`, and at most f of its signers are current validators.
  */
 export function isByFormerOwners(node: NodeState, certificate: FinalityCertificate): boolean {
   if (certificate.height <= (node.checkpoint?.height ?? 0)) return true;

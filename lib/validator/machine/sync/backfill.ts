@@ -64,13 +64,10 @@ export function onMissingRead(context: Context, { read, missing }: HistoryResult
 const sizeOf = (span: Span | null): number => (span === null ? 0 : span.until - span.from);
 
 /**
- * True while backfill must wait, so that it does not compete with the Ethereum executor's download of a state snapshot.
- * Backfill does not wait in two cases:
- * - The node is a validator. The skipped blocks may contain sealed (encrypted) transactions, for which the validator
- *   must publish its decryption shares (P38).
- * - A client wants to read a skipped block, and the attempt to fetch it directly has failed. The cause may be that
- *   former validators signed the block, so that the node cannot trust its certificate. Only backfill can authenticate
- *   such a block, by following parent IDs down from a stored block (P34).
+ * True while backfill must wait for the Ethereum executor to download a state snapshot. There are two exceptions:
+ * - A validator never waits. It may owe decryption shares for sealed transactions in the skipped blocks (P38).
+ * - The node stops waiting if it has failed to fetch a skipped block for a client. Former validators may have signed
+ *   that block. Only backfill can then authenticate the block, through the chain of parent IDs (P34).
  */
 export function yieldsToExecutor({ node: { execution, core, history }, now }: Context): boolean {
   if (execution === undefined || execution.isReady || core.seat !== null) return false;
@@ -131,17 +128,15 @@ export function onBackfilled(context: Context, job: Job, got: number | null): vo
     const wanted = task.until - task.from;
     const fitting = Math.ceil(RESPONSE_BYTES / Math.max(1, blockBytes));
     if (got >= Math.min(wanted, fitting)) backfill.count = Math.min(RANGE_BLOCKS_MAX, 2 * backfill.count, fitting);
-    // Only the last few of the requested blocks did not arrive. A peer must end its response at a block for which it
-    // has a certificate, and it may have none for those blocks. So extend the next request by `beyond` later blocks,
-    // one of which should have a certificate.
+    // Only the last few blocks are missing from the response, so extend the next request by `beyond` later blocks. A
+    // response must end at a block with a certificate, and the peer may have one only for a later block.
     else if (backfill.beyond === 0 && wanted - got < PROOF_BLOCKS_MAX) backfill.beyond = PROOF_BLOCKS_MAX;
     // The response was cut short for another reason, so request fewer blocks next time.
     else if (got > 0) backfill.count = got;
     else if (wanted > 1) backfill.count = 1;
     else {
-      // No peer had the newest missing block, so switch to downloading the oldest missing blocks for a period of
-      // `RETRY_MS`. The period starts with the next job (`dueMs`). If it started now, it could be over before that job
-      // begins, because the pause between jobs is long after a job that has waited for unresponsive peers.
+      // No peer had the newest missing block, so download the oldest missing blocks for `RETRY_MS`. Count that time
+      // from the start of the next job, because the pause before that job can be longer than `RETRY_MS`.
       backfill.upwardsUntilMs = backfill.dueMs + RETRY_MS;
       backfill.refusedBy = job.asked.filter((peer) => !job.awaited.has(peer));
       backfill.lackedBy = candidates.flatMap((peer) => node.peers.get(peer)?.key ?? []);
@@ -189,9 +184,8 @@ function onMissingUnserved(context: Context, { awaited }: Job): void {
   // honest. The only validator of a table is exempt, because it has no other validator to ask.
   const isOnlyValidator = core.seat !== null && table.validators.length === 1;
   const isLost = isOnlyValidator ? hasWaited : isLacked && validators.length > table.f;
-  // Report the loss in the trace even in some cases where `isLost` is false and the node prunes nothing. For example,
-  // an observer reports the loss if it is connected to just one validator, because it may never be connected to more
-  // than f.
+  // Reporting the loss needs less evidence than pruning does. For example, one connected validator is enough for an
+  // observer, which may never be connected to more than f.
   const hasEnoughLinks = core.seat === null && validators.length > 0;
   const isReported = isLost || (isLacked && hasEnoughLinks) || validators.filter(hasPrunedAll).length > table.f;
   if (isReported && !backfill.isReportedPruned) {

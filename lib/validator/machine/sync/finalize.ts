@@ -81,10 +81,9 @@ export function writeFinal(
     "P34: a known ancestor",
   );
   node.finalized.writing = writing;
-  // `steps` is set only if the block is an anchor, which means that the node skips all earlier blocks. Record that the
-  // stored history now starts at this block. The node cannot detect duplicate transactions until it has synced a whole
-  // deduplication window of IDs after the anchor (see `hasWindow`). That many IDs exist, because the node accepts only
-  // an anchor that is at least one window old.
+  // If `steps` is set, the node is skipping ahead to this block, its anchor. The stored history now starts here. The
+  // node cannot detect duplicate transactions until it has synced a whole deduplication window (`hasWindow`). The node
+  // accepts only an anchor that is at least one window old, so the later blocks contain enough IDs.
   if (writing.steps !== undefined)
     node.kept = { height: last.header.height, logIndex: last.header.logSize - last.header.txCount };
   push(context, writing, certificate, { type: "final", tip: tipOf(last.header, last.blockId), certificate }, beside);
@@ -107,9 +106,8 @@ function push(
   // When the node skips ahead to a recent block (an anchor), `steps` lists the validator set changes up to that block.
   // Leave out a change in the anchor block itself, because the store records it as it does for any other final block.
   const earlier = steps?.filter(({ header }) => header.height < last.header.height);
-  // P34: `proven` holds the skipped validator set changes that the node can trust: those at or above its trusted
-  // checkpoint. Former validators may have forged the earlier ones. A change that removes this validator disables its
-  // voting permanently, so the check below must not act on a forged change.
+  // P34: trust only the skipped set changes at or above the checkpoint. Former validators may have forged earlier
+  // changes. A forged change that removes this validator would disable its voting permanently.
   const proven = steps?.filter(({ header }) => header.height >= (node.checkpoint?.height ?? 0)) ?? [];
   const newest = steps?.at(-1);
   const isReplacedByAny = [set, ...proven].some((next) => isReplaced(node, next));
@@ -125,9 +123,8 @@ function push(
         ...(set?.from === last.header.height + 1 ? { set } : {}),
       },
       ...(steps === undefined ? {} : { expired: expiredAtAnchor(node) }),
-      // P17: a validator that has lost its stored votes must run a recovery before it votes again, and must start that
-      // recovery over if the validator set changes. The stored flag `forgot` makes a restarting validator run the
-      // recovery. Write the flag together with the set change, so that a crash cannot skip the new recovery.
+      // P17: a validator that is recovering from lost votes must start over when the validator set changes. Write
+      // `forgot` together with the set change, so that the validator runs the new recovery even after a crash.
       ...(set !== null && isAwaitingFloor(node.core, node.table) ? { forgot: true } : {}),
       voteFloor: isReplacedByAny ? NEVER : last.header.height + 1,
     },
@@ -137,9 +134,9 @@ function push(
 }
 
 /**
- * P32: an unreachable height, used to disable voting permanently. A validator that loses its seat stores this height as
- * its vote floor (the lowest height at which it may sign). A validator must store each vote before sending it, and the
- * store rejects votes below the floor, so no tab using this store can ever vote again.
+ * P32: the vote floor that disables voting permanently. The store rejects votes for heights below its vote floor, and a
+ * validator sends only votes that it has stored. A validator that loses its seat stores this floor, so no tab that uses
+ * the same store can vote again.
  */
 export const NEVER: Height = Number.MAX_SAFE_INTEGER;
 
@@ -208,17 +205,17 @@ function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: 
 
 function settleSet(context: Context, before: ChainConfig, steps: Writing["steps"], last: FinalityCertificate): void {
   const { node, features } = context;
-  // P22: make sync request the chain's newest blocks again, which the UI shows during catch-up (newest.ts). With the
-  // new validator set, this node may be able to verify a certificate that it could not verify before.
+  // P22: reset the download of the chain's newest blocks, which the UI shows during catch-up (newest.ts). This node may
+  // need the new validator set to verify their certificate.
   node.sync.newest = null;
   if (ageGoal(node.sync, before.q - before.f, last, steps?.length))
     trace(context, { type: "behind", by: node.sync.goal - last.height });
   for (const { onSetChanged } of features) onSetChanged?.(context, before);
   trace(context, { type: "seated", from: node.table.from });
   const step = steps?.at(-1);
-  // P34: report a checkpoint for the URL with which new nodes join the network. A checkpoint is a block that those
-  // nodes will trust. Normally it is the block of the newest validator set change. If former validators may have forged
-  // that block (`isConfirmed` is false), report the checkpoint that this node itself was given.
+  // P34: report a checkpoint for the table's link. New nodes that join through the link will trust this block. Use the
+  // block of the newest validator set change, unless former validators may have forged it. In that case, use this
+  // node's own checkpoint.
   const given = step !== undefined && !isConfirmed(node, step) ? node.checkpoint : null;
   const { height, blockId } = given ?? step?.certificate ?? last;
   if (isPrunable(node.table.params)) trace(context, { type: "checkpoint", height, blockId });

@@ -27,12 +27,11 @@ const COPIES_MAX = 2;
 export const firstAnswerable = (tip: Height): Height => Math.max(1, tip + 1 - ANSWER_HEIGHTS_MAX);
 
 /**
- * True if the table may still need this validator's answers (its key shares for encrypted transactions). The validator
- * should then not skip ahead to a recent block, because it could never answer the blocks that it skips.
+ * True if this validator may have voted for a block that can still be answered. The validator should then not skip
+ * ahead, because it cannot answer skipped blocks. It may have voted up to `UNSTORED_MAX` heights above its stored tip.
  *
- * Decrypting a block takes the shares of f + 1 validators. The quorum that finalized the block may include only f + 1
- * honest validators, so the shares of each honest voter may be needed. This validator may have voted for blocks up to
- * `UNSTORED_MAX` heights above its stored tip. The result is true while any of those blocks can still be answered.
+ * The table may need the answers of every honest voter. Decryption takes the key shares of f + 1 validators, and a
+ * quorum may include only f + 1 honest ones.
  * @param head the height that the table has reached
  */
 export function mayOweAnswers(node: NodeState, head: Height): boolean {
@@ -93,9 +92,9 @@ export function noteDroppedAnswers({ answering, pool }: NodeState): void {
 }
 
 /**
- * Returns the lowest height that pruning should keep for other validators, or infinity if there is none. A block with
- * envelopes is kept until q validators have answered it completely, and those answers (decryption shares) are final.
- * Until then, a validator that is behind may have to download the block in order to answer it.
+ * Returns the lowest height that pruning should keep for other validators, or infinity if there is none. A validator
+ * that is behind may have to download a block to answer its envelopes. Pruning therefore keeps such a block until the
+ * complete answers of q validators are final.
  */
 export function firstUnresolved(node: NodeState): Height {
   const isFinal = (id: TxId): boolean => !node.pool.laneOf.has(id) && !node.answering.dropped.has(id);
