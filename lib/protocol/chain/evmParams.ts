@@ -51,8 +51,8 @@ export const PORTAL_VERSION = 2;
 export const L1_RANGES = { chainId: [2, Number.MAX_SAFE_INTEGER], deadlineSeconds: [10, 30 * 86_400] } as const;
 
 /**
- * Identifies the state of an old table's Ethereum chain that a new table takes over as its initial state (E21). All
- * hashes are 64 hexadecimal digits without `0x`.
+ * Identifies the Ethereum state that a new table takes over from an old table (E21). All hashes are 64 hexadecimal
+ * digits without `0x`.
  */
 export interface CarriedFrom {
   /** The old table's network ID. `height` and `logRoot` identify the old table's last block that the state includes. */
@@ -87,9 +87,8 @@ export interface EvmRules {
   /** Whether any submitter may create blocks on demand and change the chain's time (E14). Only a devnet sets it. */
   readonly development: boolean;
   /**
-   * The hashes of the data that defines further accounts of the initial state, with code and storage (E15). That data
-   * is too large for the genesis, so it is split into pieces and submitted as transactions (evmAlloc.ts). The list has
-   * one hash for each piece, and is never empty.
+   * The hashes of the pieces of extra initial state (E15); never an empty list. The extra state holds accounts with
+   * code and storage. It is too large for the genesis, so its pieces are submitted as transactions (evmAlloc.ts).
    */
   readonly alloc?: readonly string[] | undefined;
 }

@@ -21,9 +21,9 @@ export const EVM_DRIFT_MS_MAX = 60_000;
  */
 export const BLOCK_TXS_LOW = 100;
 /**
- * The deadline for executing a deposit from Layer 1 must be at least this many times `roundMs`. A missed deadline
- * freezes the portal (the bridge contract on Layer 1). A deposit needs that much time because it takes separate blocks
- * to report it, execute it and vote on the result, and each block may take several rounds.
+ * The minimum deadline for a deposit from Layer 1, as a multiple of `roundMs`. A missed deadline freezes the bridge
+ * contract. A deposit needs separate blocks for its report, its execution and the vote on the result. Each block may
+ * take several rounds.
  */
 const DEADLINE_ROUNDS_MIN = 10;
 /**
@@ -36,8 +36,8 @@ const DEPOSIT_WORK_MIN = 17_000_000;
  * Refuses a `maxDriftMs` so large that one proposer could stop the Ethereum chain's clock. Both amendments and new
  * tables must pass this check.
  *
- * A new table need not pass this file's other check, `validatePortal`, which keeps the bridge contract from freezing. A
- * test table may be meant to freeze, so that its users can try out recovering their funds on Layer 1.
+ * New tables need not pass `validatePortal`. A test table may freeze its bridge on purpose, so that users can practice
+ * recovering their funds on Layer 1.
  */
 export const validateDrift = ({ evm, maxDriftMs }: Params): string | undefined =>
   evm !== undefined && maxDriftMs > EVM_DRIFT_MS_MAX

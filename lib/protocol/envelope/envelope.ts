@@ -68,12 +68,12 @@ export function sealedPayloadMax(params: Pick<Params, "maxTxBytes">, seats: numb
 }
 
 /**
- * Derives an envelope's seed, the value from which all its keys are derived. The inputs are the sender's secret, the
- * payload, and `context` (a hash of the network, validator set, namespace and salt).
+ * Derives an envelope's seed from the sender's secret, the payload and the context. All of the envelope's keys come
+ * from this seed.
  *
- * Opening an envelope makes its seed public. If the secret itself were the seed, and a sender reused it, opening one
- * envelope would also open the sender's other envelopes. With this derivation, another payload or context gives an
- * unrelated seed.
+ * Opening an envelope makes its seed public. Another payload or context gives an unrelated seed, so the sender's other
+ * envelopes stay sealed even if the sender reused the secret.
+ * @param context a hash of the network, validator set, namespace and salt
  */
 export const seedOf = (context: Bytes, secret: Bytes, payload: Bytes): Bytes =>
   extract(secret, [SEED_LABEL, context, payload]);

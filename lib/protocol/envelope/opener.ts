@@ -19,13 +19,14 @@ import { type CheckedEnvelope, checkEnvelopes, type EnvelopeError, fits, open } 
 import type { Primitives, SealTable } from "./types";
 
 /**
- * Why an envelope is void, which means that it yields no payload. A share is valid if it matches the hash that the
- * envelope holds for the share's seat.
+ * Why an envelope is void and yields no payload.
  * - `former-set`: the envelope was not sealed for the validator set that decided its block. The sender may seal again.
- * - `inconsistent`: f + 1 shares are valid, but decryption with them fails, or sealing the decrypted payload again
- *   gives a different envelope.
+ * - `inconsistent`: f + 1 shares are valid, but they do not decrypt the payload, or sealing the payload again gives a
+ *   different envelope.
  * - `too-few-shares`: a quorum of seats has answered, but at most f of their shares are valid.
- * - `unanswered`: 256 heights after its block, the envelope had neither opened nor become void for another reason.
+ * - `unanswered`: the envelope still had no outcome 256 heights after its block.
+ *
+ * The envelope holds a hash of each seat's share. A share is valid if it matches that hash.
  */
 export type VoidReason = EnvelopeError | "inconsistent" | "too-few-shares" | "unanswered";
 
@@ -62,8 +63,8 @@ export interface Progress {
 
 export interface Opener<Block extends OpenerBlock = OpenerBlock> {
   /**
-   * Adds a final block. The caller must add blocks in ascending order. It must also add each block before it passes any
-   * later height to `addAnswers`.
+   * Adds a final block. The caller must add blocks in ascending order. It must add the block at height h before it
+   * calls `addAnswers` with a height above h.
    * @param table the validator set that decided the block. It may be null if the block has no sealed transaction.
    */
   addBlock(block: Block, table: SealTable | null): void;
@@ -112,8 +113,8 @@ export function createOpener<Block extends OpenerBlock = OpenerBlock>(
 ): Opener<Block> {
   const queue: OpenedBlock<Block>[] = [];
   /**
-   * The blocks in which an envelope still waits for decryption shares, in ascending order of height. A transaction ID
-   * would not be a unique key, because the same envelope can be included again in a later block (P20).
+   * The blocks in which an envelope still waits for decryption shares, oldest first. The key is the block's height,
+   * because the same envelope can appear in several blocks (P20).
    */
   const waiting = new Map<Height, Waiting>();
   let [lastBlock, lastAnswers] = [-1, -1];
@@ -172,8 +173,8 @@ export function createOpener<Block extends OpenerBlock = OpenerBlock>(
 }
 
 /**
- * Starts collecting the validators' decryption shares for each envelope of the block that passes `checkEnvelopes`. An
- * envelope that fails is immediately void (it yields no payload), because validators never publish shares for it.
+ * Checks the block's envelopes, and starts collecting decryption shares for those that pass. An envelope that fails is
+ * void at once, because validators never publish shares for it.
  */
 function startTallies(p: Primitives, params: Pick<Params, "sealedMax">, block: OpenerBlock, into: Waiting): void {
   const found = [...block.body.entries()].filter(([, tx]) => isEnvelope(params, tx));

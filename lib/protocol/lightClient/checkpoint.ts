@@ -23,16 +23,14 @@ export function checkpointResultOf(
   { height, blockId }: Checkpoint,
 ): CheckpointResult {
   const headers = "headers" in proof ? proof.headers : [proof.header];
-  // `headers` is a chain of parent links, from the block that the proof's certificate finalizes back to the
-  // transaction's block. If the checkpoint is in that chain, the transaction's block is the checkpoint or one of its
-  // ancestors.
+  // `headers` holds the certified block and its ancestors, down to the transaction's block. If one of them is the
+  // checkpoint, the transaction is on the checkpoint's chain.
   const descended = headers.find((header) => header.height === height);
   if (descended !== undefined) return blockIdOf(descended) === blockId ? "connected" : "contradicted";
   const step = "steps" in proof ? proof.steps.find(({ header }) => header.height === height) : undefined;
   if (step === undefined) return "unknown";
   if (blockIdOf(step.header) !== blockId) return "contradicted";
-  // The checkpoint's block changed the validator set, and the proof includes that change. The new validator set is
-  // therefore trusted, and so is every later set in the proof. A certificate above the checkpoint's height was signed
-  // by one of these sets, so the certificate is trusted too.
+  // Trust a certificate above the checkpoint's height. The checkpoint's block is one of the proof's validator set
+  // changes, so the checkpoint confirms the new set and every later set in the proof.
   return proof.certificate.height > height ? "connected" : "unknown";
 }

@@ -116,9 +116,10 @@ function climb(
 }
 
 /**
- * Moves one level up the tree. `fn` is the index of the current node in its level, and `sn` is the index of that
- * level's last node. Levels at which the current node is the last one and has no sibling are skipped. See RFC 9162
- * §2.1.3.2, steps 4.2.2 and 4.3, and §2.1.4.2, steps 6.2.3 and 6.3.
+ * Moves one level up the tree. If the current node has no sibling, first climbs to its nearest ancestor that has one.
+ * See RFC 9162 §2.1.3.2, steps 4.2.2 and 4.3, and §2.1.4.2, steps 6.2.3 and 6.3.
+ * @param fn the index of the current node in its level
+ * @param sn the index of that level's last node
  */
 function stepUp(fn: number, sn: number): [fn: number, sn: number] {
   const lone = fn === sn && fn > 0 ? trailingZeros(fn) : 0;

@@ -32,8 +32,8 @@ function neighbourOf(
   { seat, key, session = null }: Extract<NodeInput, { type: "peerUp" }>,
 ): Neighbour {
   const own = key ?? (seat === null ? null : (table.validators[seat]?.signingKey ?? null));
-  // P31: a validator that reconnects may have lost its store, and may then be unable to vote. Remove it from `voters`
-  // (the validators that a validator set change can rely on) until it votes again.
+  // P31: remove the validator from `voters` until it votes again, so that no validator set change relies on it. A
+  // validator that reconnects may have lost its store, and may be unable to vote.
   if (own !== null) seating.voters.delete(own);
   return {
     seat: own === null ? null : seatOf(table, own),
@@ -124,8 +124,7 @@ export function onHello(context: Context, from: PeerId): void {
   updateAbsenceWatch(context.node, context.now.monotonicMs);
   feed(context, { type: "peerUp", peer: from, seat: peer.seat });
   if (peer.isNear) feed(context, { type: "near", peer: from });
-  // P19: if the peer is a validator, announce this node's pending transactions to it. Do not announce them to an
-  // observer yet. Observers get announcements only as a last resort, when no validator is connected, and a validator
-  // may be about to connect. If none does, the `remind` timer announces the transactions to the observer later.
+  // P19: announce this node's pending transactions only if the peer is a validator. As a last resort, an observer with
+  // no link to a validator announces to other observers. The `remind` timer does that later.
   if (peer.seat !== null) announceOwn(context, [from]);
 }

@@ -161,12 +161,12 @@ async function withBody(reader: Reader, { blockId, header, ids }: CandidateRecor
 }
 
 /**
- * Reads two heights that are recorded when the node skips ahead to a recent final block, an anchor (see `ChainImage`):
+ * Reads two heights that the node records when it jumps to an anchor, a recent final block:
  * - `anchor`: the height of the newest anchor.
- * - `unconfirmed`: the height up to which the stored validator set changes may be forgeries by former validators.
+ * - `unconfirmed`: former validators may have forged the stored validator set changes up to this height.
  *
- * If a record is damaged, the height of the oldest kept block (`kept.height`) replaces it. That height is never lower
- * than the lost one, and a height that is too high only makes the node more cautious.
+ * If a record is damaged, returns `kept.height` in its place. That height is never below the lost one, and a height
+ * that is too high only makes the node more cautious.
  */
 async function readAnchorMarks(reader: Reader, kept: BootImage["kept"]) {
   const marks: { anchor?: Height; unconfirmed?: Height } = {};

@@ -119,8 +119,8 @@ export const copyTables = (tables: MemoryTables): MemoryTables => ({
 export const writeTo = (tables: MemoryTables, batch: WriteBatch): WriteResult => applyBatch(actOn(tables), batch);
 
 /**
- * Simulates damage to a slot, the record of what this validator signed for one height, round and kind. The signed
- * message is lost, but the slot still counts as filled.
+ * Simulates damage to a slot: the signed message is lost, but the slot still counts as filled. A slot records what this
+ * validator signed for one height, round and kind.
  */
 export function damageSlot(tables: MemoryTables, slot: Slot): void {
   const key = slotKey(slot);
@@ -204,8 +204,8 @@ export function fillIn(tables: MemoryTables, blocks: readonly FinalBlock[], whol
     const { height, logSize } = block.header;
     if (height < tables.kept.height) continue;
     tables.blocks[height - 1] = block;
-    // Correct the block height that is stored with each of the block's transaction IDs. The IDs were downloaded before
-    // the block, with heights that a peer reported and that could not be verified then.
+    // Correct the height stored with each of the block's transaction IDs. The IDs arrived before the block, so their
+    // heights came from a peer and were unverified.
     for (const [i, id] of block.txIds.entries()) {
       const index = logSize - block.txIds.length + i;
       if (tables.places.get(id)?.index === index) tables.places.set(id, { height, index });
@@ -222,10 +222,7 @@ export function restoreIn(tables: MemoryTables, block: FinalBlock): void {
 
 const changesSet = ({ sets }: MemoryTables, height: Height): boolean => sets.some(({ from }) => from === height + 1);
 
-/**
- * Drops the history before `kept`, which becomes the start of the stored history. `kept` may lie above the current tip,
- * if the node is jumping ahead to a recent final block (an anchor).
- */
+/** Drops the history before `kept`. When the node jumps to an anchor, `kept` may lie above the current tip. */
 function keepFrom(tables: MemoryTables, kept: Kept): void {
   const { blocks, ids, heights, places, tiles } = tables;
   for (let height = tables.kept.height; height < kept.height && height <= blocks.length; height++)

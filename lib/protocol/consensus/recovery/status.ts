@@ -22,8 +22,8 @@ export function spreadStatus(context: StepContext, occasion: Occasion): void {
 }
 
 /**
- * P44: sends a Status to each validator that has been silent for so long that this node no longer broadcasts to it
- * (`followsBySync`). The Status tells that validator to catch up by block sync. Each such validator gets at most one
+ * P44: sends a Status to each validator that has long been silent (`followsBySync`). This node no longer broadcasts to
+ * such a validator, so the Status tells the validator to catch up by block sync. Each validator gets at most one such
  * Status every `roundMs` / 2.
  */
 export function notifySilent(context: StepContext): void {

@@ -21,9 +21,8 @@ import type { TxPlace } from "@/lib/validator/records/blocks";
 import { EXPIRED_MAX } from "@/lib/validator/records/expired";
 
 /**
- * Returns the results of a store lookup, with null (not found) in place of each log entry that is older than the
- * deduplication window. The store may still have such old entries, but only an entry within the window makes a peer's
- * transaction a duplicate.
+ * Takes the results of a store lookup, and replaces each entry older than the deduplication window with null. The store
+ * may still hold such entries, but they do not make a peer's transaction a duplicate.
  */
 export function withinWindow(
   { table, log }: NodeState,
@@ -41,20 +40,22 @@ export const isInStoredWindow = ({ table, log, finalized }: NodeState, index: nu
   index >= windowStart(table.params, storedLogSize(finalized.unstored, log.range.size));
 
 /**
- * True if a store lookup can no longer tell whether a transaction is final. `pendingAt` is a log size at which the
- * transaction was still pending. If the deduplication window now starts after that position, the transaction may have
- * become final and left the window. Blocks that are being written (`finalized.writing`) count as part of the log here,
- * because the store may already have moved its window for them.
+ * True if a store lookup can no longer tell whether a transaction is final. The transaction may have become final and
+ * then left the deduplication window.
+ *
+ * The check includes the blocks that are being written, because the store may already have moved its window for them.
+ * @param pendingAt a log size at which the transaction was still pending
  */
 export function isStale({ table, log, finalized }: NodeState, pendingAt: number): boolean {
   return pendingAt < windowStart(table.params, (finalized.writing?.grown.log ?? log).range.size);
 }
 
 /**
- * Returns the transaction IDs to store as expired when the node skips ahead to a recent final block (an anchor). The
- * write that stores the anchor deletes the stored mempool, so the list includes every pending transaction that was
- * submitted to this node. {@link expirePending} later stores a few of those transactions as pending again. They are
- * listed too, because the node may crash between the two writes.
+ * Returns the transaction IDs to store as expired when the node jumps to an anchor. The same write deletes the stored
+ * mempool, so the list includes the pending transactions of this node's clients.
+ *
+ * The list even includes the transactions that {@link expirePending} will store again, because the node may crash
+ * first.
  */
 export const expiredAtAnchor = ({ pool, mempool }: NodeState): TxId[] =>
   [...new Set([...mempool.expired, ...(pool.lanes.get("own")?.queue.keys() ?? [])])].slice(-EXPIRED_MAX);
@@ -74,9 +75,8 @@ export function expirePending(context: Context): void {
   noteDroppedAnswers(node);
   emptyPool(pool);
   node.mempool.early.clear();
-  // S16: send the peers an empty `hello`, which tells them that this node has lost its mempool (spreading.ts). Without
-  // this message, a peer would not resend the transactions that it has already sent. The peer's later transactions
-  // would then be stuck, because this node adds a peer's transactions to the mempool only in order.
+  // S16: tell the peers that this node has lost its mempool, so that they resend their transactions. An empty `hello`
+  // carries that news. This node accepts a peer's transactions only in order, so the lost ones would block later ones.
   sendTo(context, neighbours(context), { type: "hello", sealed: null });
   for (const request of node.admission.requests.values()) request.isCovered = false;
   for (const id of [...node.mempool.wants.byId.keys()]) got(node.mempool.wants, id);
@@ -90,11 +90,10 @@ export function expirePending(context: Context): void {
 
 /**
  * Adds transactions to the list of expired transactions, and reports them in the trace.
- * @param stored the list that was stored before a restart. These IDs are reported again, because the node may have
- * stopped before it reported them.
- * @param reserved clients' transactions in the namespace that is now reserved for validators' decryption shares. No
- * peer takes these transactions any more, so they expire too. They were accepted by release 1.1.0, or before an
- * amendment enabled sealed transactions.
+ * @param stored the list from before a restart. The node reports these IDs again, because it may have stopped before
+ * the first report.
+ * @param reserved clients' transactions in the namespace for decryption shares. The node accepted them before that
+ * namespace was reserved. Peers now refuse them, so they expire too.
  */
 export function restoreExpired(context: Context, stored: readonly TxId[], reserved: readonly TxId[]): void {
   const { node, out } = context;
@@ -108,9 +107,9 @@ export function restoreExpired(context: Context, stored: readonly TxId[], reserv
 }
 
 /**
- * P40: drops those of `ids` that are clients' transactions in a newly reserved namespace. When an amendment enables
- * sealed transactions, it reserves one namespace for validators' answers, which carry decryption shares (P38). A
- * transaction that is still being stored is not dropped until its write has finished.
+ * P40: drops clients' transactions from a newly reserved namespace. An amendment that enables sealed transactions
+ * reserves one namespace for the validators' decryption shares (P38).
+ * @param ids the transactions to check. A transaction that is still being stored stays until its write has finished.
  */
 export function expireReserved(context: Context, ids: readonly TxId[]): void {
   const { pool, table } = context.node;

@@ -24,13 +24,13 @@ export interface Joining extends Anchoring {
    */
   holdUntilMs: number | null;
   /**
-   * The height of the last block that the node reported as unavailable because its peers had pruned the block (trace
-   * event `pruned`).
+   * The height of the block for which the node last emitted the trace event `pruned`. That event reports that the peers
+   * have pruned the node's next block.
    */
   toldPruned: Height;
   /** The log size at which the node next looks for blocks to prune. */
   pruneAtSize: number;
-  /** The node next looks for blocks that are old enough to prune when its tip's timestamp reaches this value. */
+  /** The tip timestamp at which the node next looks for blocks that are old enough to prune. */
   pruneAtMs: number;
   /**
    * The height at which the node retries pruning; null if no retry is planned. The node plans a retry if it had to keep
@@ -38,17 +38,15 @@ export interface Joining extends Anchoring {
    */
   pruneAtHeight: Height | null;
   /**
-   * These two fields let the node prune ahead of its schedule. `prunedAtHeight` is the tip's height at the last
-   * scheduled pruning. That pruning may have had to keep old blocks that the Ethereum executor still needed. When the
-   * executor reports that it has finished with some of those blocks, `mayPruneMore` becomes true, and the node prunes
-   * again at once.
+   * `prunedAtHeight` is the tip's height at the last scheduled pruning. That pruning kept the blocks that the Ethereum
+   * executor still needed. `mayPruneMore` becomes true when the executor releases some of those blocks. The node then
+   * prunes again at once.
    */
   prunedAtHeight: Height;
   mayPruneMore: boolean;
   /**
-   * True if storage space has run short since the node started. Until it restarts, the node then prunes as much as it
-   * can. It keeps little more than the deduplication window, the recent transactions that it needs to detect duplicates
-   * (see {@link hasWindow}).
+   * True if storage space has run short since the node started. The node then prunes as much as it can, and keeps doing
+   * so until it restarts (see {@link KEEP_WINDOW}).
    */
   isShort: boolean;
 }
@@ -57,7 +55,7 @@ export interface Joining extends Anchoring {
 export interface Retention {
   /** How many of the newest log entries the node keeps at least; null if it never prunes. */
   readonly entries: number | null;
-  /** The node prunes no block that is younger than this, measured from the timestamp of its tip. */
+  /** The minimum age of a block that the node may prune. Age is measured against the tip's timestamp. */
   readonly ageMs: number;
   /**
    * True if the node may skip old blocks and start at an anchor, even when it could download those blocks from peers.
@@ -118,9 +116,8 @@ export interface OpenedAnchor {
   readonly grown: Grown;
   readonly certificate: SeatStep["certificate"];
   /**
-   * The peer's newest block, proven final by a certificate. The node uses it to check that the anchor, the block at
-   * which its log will start, is old enough. The node needs one full deduplication window of transactions to detect
-   * duplicates (see {@link hasWindow}), so at least that many must lie between the anchor and this block.
+   * The peer's newest block, proven final by a certificate. At least one deduplication window of transactions must lie
+   * between the anchor and this block. The node needs those transactions to detect duplicates (see {@link hasWindow}).
    */
   readonly head: Checkpoint;
 }
