@@ -73,9 +73,8 @@ export function settle(context: StepContext): void {
 }
 
 /**
- * Fires the first rule whose condition holds, and returns false if there is none. A rule that returns true has changed
- * the context. The calls are written out so that the compiler can inline them, which a loop over a list of rules would
- * prevent.
+ * Fires the first rule whose condition holds. Returns true if a rule has fired, and has therefore changed the context.
+ * The rules are called directly, not in a loop, so that the compiler can inline them.
  */
 function fireOne(context: StepContext): boolean {
   if (decide(context) || enterRoundAgreedByRevival(context)) return true;
@@ -145,10 +144,10 @@ function attest(context: StepContext, seat: Seat, at: RoundState): boolean {
   }
   if (!isValid(context, proposal.blockId)) return false;
   if (proposal.carriedFrom === null && !hasTimelyTimestamp(context, proposal.blockId)) return false;
-  // P38: on a table with sealed (encrypted) transactions, wait for the runtime's permission to attest. The runtime may
-  // withhold it, for example until this validator's decryption shares for earlier blocks are on the chain. A
-  // re-proposed ("carried") block needs no permission, because it may be the only block that this height can still
-  // decide.
+  // P38: on a table with sealed transactions, a new block needs the runtime's permission before this validator attests
+  // it. For example, the runtime may wait until this validator's decryption shares for earlier blocks are on the chain.
+  // A re-proposed block needs no permission, because it may be the only block that can still become final at this
+  // height.
   if (proposal.carriedFrom === null && awaitsDecryptionAnswers(context, proposal.blockId)) return false;
   editOwnRound(context, round).hasAttested = true;
   persist(context, { type: "attest", height, round, seat, blockId: proposal.blockId }, [proposal.blockId]);
@@ -179,9 +178,8 @@ function decide(context: StepContext): boolean {
   }
   const { certificate, decideEmitted } = current.decision;
   const verdict = current.blocks.get(certificate.blockId)?.verdict;
-  // A final block can fail validation in only one way: it does not build on our tip, because the chain has forked at a
-  // lower height. This node then does not store the block, and waits for a peer to prove the fork with certificates
-  // (P24).
+  // A final block is invalid here only if the chain has forked at a lower height (P24). The block then has the wrong
+  // parent. This node does not store the block, and waits for a peer to prove the fork with certificates.
   const isForked = typeof verdict === "object" && verdict.code === "wrong-parent";
   assert(isForked || typeof verdict !== "object", "a block that a quorum made final is valid here");
   if (decideEmitted || !isValid(context, certificate.blockId)) return false;
@@ -307,10 +305,10 @@ function isJustified(context: StepContext, carriedFrom: Round | null, blockId: B
 }
 
 /**
- * True if every round between `after` and `until` (both exclusive) is nullified. A round is nullified if it has a
- * nullify certificate, or if a revival (the agreed restart of a stuck table) has jumped over it.
- * @param after for a re-proposed block, the round in which the block was attested. Null for a new block: the check then
- *   covers every earlier round in which the height might have been decided.
+ * True if every round between `after` and `until` is nullified. Both bounds are exclusive. A round counts as nullified
+ * if it has a nullify certificate, or if a revival has skipped it.
+ * @param after the round in which a re-proposed block was attested, or null for a new block. With null, the check
+ *   covers every earlier round that might have decided the height.
  */
 function allNullified(state: State, after: Round | null, until: Round): boolean {
   const { height, rounds } = state.current;

@@ -35,8 +35,8 @@ export function verifyBlock(
   outputOf: (check: VrfCheck) => Bytes | null = ecvrfOutput,
 ): Promise<boolean> {
   const { header, blockId, certificate } = detail;
-  // P22: a pruned store lacks the parent of its oldest block, so the checks that need the parent are skipped for that
-  // block. Its certificate still proves that it is final.
+  // P22: skip the checks that need the parent if this is the oldest block of a pruned store. The block's certificate
+  // still proves that the block is final.
   const isOldest = header.version === 3 && header.height > 1 && detail.parent === null;
   let beta: Bytes | null = null;
   function checkProof(): Finding {

@@ -84,8 +84,10 @@ export function foldRight(hashes: readonly Bytes[]): Bytes {
 
 /**
  * The perfect subtrees that cover leaves begin … end − 1, left to right. For example, leaves 8 … 13 give subtrees of 4
- * and 2 leaves. The range must be aligned: round its length up to a power of two, and `begin` must be a multiple of the
- * result. In the example, 6 leaves round up to 8, and `begin` is a multiple of 8.
+ * and 2 leaves.
+ *
+ * `begin` must be a multiple of the smallest power of two that is at least `end - begin`. In the example, that power of
+ * two is 8.
  */
 export function coverage(begin: number, end: number): readonly NodeId[] {
   const nodes: NodeId[] = [];

@@ -108,8 +108,8 @@ function admitHello(node: NodeState, from: PeerId, signedGenesis: SignedGenesis 
   const peer = node.peers.get(from);
   if (peer === undefined) return UNKNOWN_PEER;
   if (signedGenesis === null) return "deliver";
-  // P23: a peer that has switched from this network to another cannot switch back on the same link. Each return would
-  // make this node resend all its messages for a newly connected peer, and the peer could repeat that without limit.
+  // P23: ignore a peer that switched to another network and now switches back on the same link. Otherwise the peer
+  // could switch without limit, and this node would repeat the work for a new connection every time.
   if (peer.network === "other" && node.core.peers.has(from)) return UNKNOWN_PEER;
   // Skip hashing the genesis if both peers run in one process and share the genesis object, as in the sandbox. With 64
   // validators, hashing once per pair of peers would take seconds.
@@ -220,9 +220,9 @@ function admitCertificate(node: NodeState, peer: Neighbour, certificate: Certifi
 }
 
 /**
- * P24: returns the message's finality certificate if the certificate is for a height below the local tip. The caller
- * compares the certificate with the stored block to detect a fork. Returns null if the message has no such certificate,
- * or if the cached ID of our block at that height already matches the certificate.
+ * P24: returns the message's finality certificate if it could prove a fork, and null otherwise. Such a certificate is
+ * for a height below the local tip, and does not match the cached block ID of that height. The caller then compares the
+ * certificate with the stored block.
  */
 export function pastCertificate({ core, finalized }: NodeState, message: WireMessage): FinalityCertificate | null {
   const carried =

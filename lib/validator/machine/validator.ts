@@ -39,8 +39,8 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
     STEPS[i]?.(context, handled);
     if (queue.length > 0) drive(context);
   }
-  // Next, run pruning and the download of old blocks. Both come after the steps above, because by now the tip has
-  // stopped moving for this input, and the optional features (features.ts) know which blocks they need.
+  // Next, run pruning and the download of old blocks. Both depend on the tip, and on which blocks the optional features
+  // need (features.ts). Both must therefore follow the steps above.
   pumpPruning(context);
   pumpHistory(context);
   // A node that has just started defers submitted transactions while it catches up (mempool/hold.ts). Check whether

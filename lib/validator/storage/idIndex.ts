@@ -218,8 +218,8 @@ async function reload(index: Index): Promise<void> {
 async function grow(index: Index): Promise<void> {
   const { engine, shape, keyOf, tail } = index;
   while (hasFullRun(index)) {
-    // The new run covers the next `runIds` log positions, but may hold fewer IDs than that, for two reasons. The first
-    // positions may be pruned already. And an ID that occurs twice is in the tail only once, at its newer position.
+    // The new run covers the next `runIds` log positions. It holds fewer IDs if some of those positions are pruned, or
+    // if an ID occurs twice in the log. The tail keeps only an ID's newest position.
     const end = covered(index) + shape.runIds;
     const words: number[] = [];
     tail.forEach(({ first, index: at }, id) => void (at < end && addEntry(words, keyOf(id), first, at - first)));
@@ -235,11 +235,12 @@ async function grow(index: Index): Promise<void> {
 }
 
 /**
- * Returns the last four runs (hash tables on disk) if they should be merged now. The four must have the same level
- * (size). They must also be aligned: for example, runs 4 to 7 of a level can be merged, but runs 5 to 8 cannot.
- *
- * If the store has pruned, the merged run must also cover at most a quarter of the log that is still stored. Pruning
- * can drop only whole runs, so a larger run would keep many pruned IDs on disk.
+ * Returns the last four runs if they should be merged now. A run is a hash table on disk, and its level determines its
+ * size. The conditions are:
+ * - The four runs have the same level, which is not the highest level.
+ * - They are aligned. For example, runs 4 to 7 of a level can be merged, but runs 5 to 8 cannot.
+ * - If the store has pruned, they cover at most a quarter of the remaining log. Pruning drops only whole runs, so a
+ *   larger run would keep many pruned IDs on disk.
  */
 function dueForMerge({ runs, shape, from, end }: Index): readonly Run[] | undefined {
   const last = runs.slice(-FANOUT);

@@ -59,10 +59,10 @@ export function suspectsOf(
 }
 
 /**
- * Checks on disk whether each suspect is really in the log. A suspect is a transaction ID that matched the Bloom filter
- * of a run (one of the index's hash tables), so it may be a false positive. If the ID is in the log, this function
- * writes the height and log position of the ID's newest occurrence into `places`.
- * @returns undefined if all suspects were checked. If a run is damaged, stops and returns the suspect that needed it.
+ * Checks on disk whether each suspect is really in the log. A suspect is a transaction ID that matched a run's Bloom
+ * filter, and may be a false positive. For each ID in the log, writes the height and log position of its newest
+ * occurrence into `places`.
+ * @returns undefined if all suspects were checked. If a run is damaged, stops and returns a suspect of that run.
  */
 export async function confirm(
   index: Runs,
@@ -115,9 +115,9 @@ async function lookUp(
   );
   for (const { suspect, spot } of hits) {
     const index = spot.first + spot.offset;
-    // The log's IDs are stored in records, and the index remembers this ID's record by its key, `spot.first`. The key
-    // may be outdated, because restore.ts replaces a damaged record with one record per block. If the ID's offset is
-    // not in that record, search for the right record by log position.
+    // Look for the ID in the record with the key `spot.first`. If that record does not cover the position, search by
+    // log position instead. The key can be outdated, because restore.ts replaces a damaged record with one record per
+    // block.
     const found = spotIn(records.get(spot.first), spot) ?? (await recordsAt(reader, index, index + 1))[0];
     if (found === undefined) lost.push(index);
     else if (index > (places[suspect.at]?.index ?? -1) && idIn(found.record.ids, index - found.first) === suspect.id)

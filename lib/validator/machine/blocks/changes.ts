@@ -16,15 +16,15 @@ import {
 import { judgeChange } from "@/lib/validator/machine/state/sets";
 
 /**
- * The maximum number of pending validator set changes whose signatures a proposer verifies while building a block
- * (P23). The proposer may verify one extra change if it already knows that a quorum has approved that change.
+ * The maximum number of pending validator set changes that a proposer verifies for one block (P23). The proposer may
+ * verify one extra change if it knows that a quorum has approved that change.
  */
 export const CHANGES_PER_BLOCK_MAX = 4;
 
 /**
- * Requests signature checks for the first few candidate validator set changes among the transactions selected for the
- * proposal (`taken`). Returns true while a check is pending. The proposer must wait, because a valid change alters the
- * block's header.
+ * Requests signature checks for the first few validator set changes in `taken`, the transactions selected for the
+ * proposal. Returns true while a check is pending. The proposer must wait for the result, because a valid change alters
+ * the block's header.
  */
 export function awaitsVerdicts(context: Context, taken: readonly Pooled[], height: Height): boolean {
   // If no transactions were selected for the proposal (`taken` is empty), search the whole mempool for a validator set
@@ -32,10 +32,9 @@ export function awaitsVerdicts(context: Context, taken: readonly Pooled[], heigh
   // reserved for such changes.
   const { node } = context;
   const changes = taken.length > 0 ? changesAmong(taken) : pooledChanges(node, height);
-  // If this validator knows that a quorum has approved a change, look for that change in the whole mempool, not only
-  // among the selected transactions (`taken`). The mempool has one queue for each sender, and the change may be at the
-  // end of a long queue. If each block takes only a few transactions, or only a few encrypted ones (P38), the change
-  // could expire before it reaches the front.
+  // If this validator knows that a quorum has approved a change, search the whole mempool for that change. The change
+  // may be missing from `taken` because it is at the end of its sender's queue. It could expire there if each block
+  // takes only a few transactions, or only a few envelopes (P38).
   const approved = (hasQuorumForChange(node) ? pooledChanges(node, height) : changes).find((pooled) =>
     isApprovedHere(node, pooled),
   );

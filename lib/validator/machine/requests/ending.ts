@@ -1,7 +1,10 @@
 /**
- * P41: ends the operator's requests when the operator withdraws them, a later request replaces them, or a finalized
- * change of the validator set or parameters makes them obsolete ("overtakes" them). A motion is a request to amend the
- * parameters or to remove a validator.
+ * P41: ends the operator's requests. A request ends in these cases:
+ * - The operator withdraws it.
+ * - A later request replaces it.
+ * - A finalized change of the validator set or parameters fulfils it or makes it obsolete. The change "overtakes" it.
+ *
+ * A motion is a request to amend the parameters or to remove a validator.
  */
 import { type Amendment, amendedParams, NO_CHANGE } from "@/lib/protocol/chain/amendment";
 import { seatOf } from "@/lib/protocol/chain/genesis";
@@ -26,8 +29,8 @@ export function retract(node: NodeState, id: string): void {
   if (request === undefined) return;
   if (request.type === "motion") seating.requests.motions.delete(id);
   if (request.type === "revive") retractRevival(node);
-  // If the operator has given this validator's own seat to a newcomer, that decision is stored as two requests: trust
-  // in the newcomer's keys (`vouches`), and the wish to leave (`leaving`). Ending either request ends both.
+  // A handover of this validator's seat is stored as two requests, and ending either one ends both. `vouches` holds the
+  // trust in the newcomer's keys, and `leaving` holds the request to leave.
   const key = request.type === "vouch" ? request.key : request.type === "leave" ? request.successor : undefined;
   if (key) seating.vouches.delete(key);
   if (key !== undefined && seating.leaving?.successor === key) Object.assign(seating, { leaving: null, own: null });
@@ -48,9 +51,9 @@ export function isFulfilled({ table }: NodeState, motion: Motion): boolean {
 }
 
 /**
- * Ends the operator's requests that a finalized change has fulfilled or made obsolete ("overtaken"). Call after a
- * restart or a validator set change.
- * @param since the first height of the validator set against which the requests were last checked
+ * Ends the operator's requests that a finalized change has fulfilled or made obsolete. Call this after a restart or a
+ * validator set change.
+ * @param since the first height of the validator set that was current at the previous check
  */
 export function endOvertaken(node: NodeState, since: Height): void {
   const { table, seating, signingKey, sets } = node;
@@ -63,17 +66,16 @@ export function endOvertaken(node: NodeState, since: Height): void {
     if (request.type !== "motion") return false;
     const { motion } = request;
     const corrects = seating.requests.motions.get(requestIdOf(request))?.corrects ?? [];
-    // A motion normally ends once the table has the values that it asks for. The exception is a motion that corrects an
-    // amendment that this validator has already signed. Example: the validator has signed a change from A to B, and its
-    // operator then asks for A again. The table still has A, but the change to B may yet become final. The motion for A
-    // therefore stays until the validator set changes.
+    // End a motion once the table has the values that the motion asks for. But if the motion corrects an amendment that
+    // this validator has signed, keep it until the next change is final. For example, the validator signs a change from
+    // A to B, and its operator then asks for A again. The table still has A, but the change to B may yet become final.
     if (isFulfilled(node, motion)) return corrects.length === 0 || newer.length > 0;
     if (motion.type === "remove") return newer.some(({ seats }) => !hasKey(seats, motion.key));
-    // The motion asks for an amendment. End it if another amendment of the same parameter has become final after height
-    // `since`. `seen` is the change that became final, or null if this node cannot identify a single such change. In
-    // the null case, play safe: end the motion if any change has become final and the table has ever been amended.
-    // Comparing the parameters would not help, because an amendment can leave them unchanged, for example by revoking a
-    // key that was not listed.
+    // End a motion to amend if another amendment of the same parameter has become final after height `since`.
+    //
+    // If this node cannot tell which change became final, `seen` is null. Then any new change ends the motion, provided
+    // that the table has ever been amended. The parameters cannot show whether the change was an amendment, because an
+    // amendment can leave them unchanged.
     if (seen === null) return newer.length > 0 && table.isAmended === true;
     if (corrects.includes(changeIdOf(table.networkId, seen))) return false;
     return seen.type === "amend" && sharesSubject(seen.amendment, motion.amendment);
@@ -93,10 +95,9 @@ function soleChangeSince(node: NodeState, since: Height): TableChange | null {
 }
 
 /**
- * Migrates the amendment requests that version 1.2.0 stored. That version kept a request even after a later amendment
- * had made the request obsolete. This function ends a request if any final amendment has changed a parameter or key
- * list that the request names. Amendments older than the request count too, because the stored record does not show
- * which came first.
+ * Migrates the amendment requests that version 1.2.0 stored, because that version did not end obsolete requests. Ends a
+ * request if any final amendment has changed a parameter or key list that the request names. Even an amendment that is
+ * older than the request counts, because the stored record does not show which came first.
  */
 export function endAmendedSubjects(node: NodeState): void {
   const history = node.sets.map(({ from }) => finalTableAt(node, from).params);

@@ -1,8 +1,14 @@
 /**
- * P7, P8, P38: the rules that sealed transactions add to proposing and attesting. The rules decide how many envelopes
- * (encrypted transactions) a proposer takes, when the proposer waits for answers, when it proposes a validator set
- * change, and when a validator withholds its attestation. An answer is a transaction in which a validator publishes its
- * shares of the keys of final envelopes.
+ * P7, P8, P38: the rules that sealed transactions add to proposing and attesting.
+ *
+ * An envelope is an encrypted transaction. Once an envelope is final, each validator publishes its share of the
+ * envelope's key. The transaction that carries a validator's shares is called an answer.
+ *
+ * The rules decide:
+ * - how many envelopes a proposer takes
+ * - when a proposer waits for answers
+ * - when a proposer proposes a validator set change
+ * - when a validator withholds its attestation
  */
 
 import { doubled } from "@/lib/base/doubled";
@@ -18,18 +24,17 @@ import { type Context, feed } from "@/lib/validator/machine/state/context";
 import type { Build, NodeState } from "@/lib/validator/machine/state/state";
 
 /**
- * A proposer stops putting envelopes (encrypted transactions) into its blocks if it is more than this many heights
- * behind with its answers (key shares). The lag is measured from the oldest block for which the proposer's own answers
- * are not final. The pause gives those answers time to catch up.
+ * A proposer takes no envelopes while it is more than this many heights behind with its answers, so that it can catch
+ * up. The lag counts from the oldest block for which the proposer's answers are not final.
  */
 const LATE_HEIGHTS = 32;
 /**
- * A validator stops attesting (prevoting for) new blocks if it is more than this many heights behind with signing its
- * answers (key shares for encrypted transactions). Every quorum includes f + 1 honest validators. The chain therefore
- * pauses until f + 1 honest validators have signed their answers, which is enough for decryption.
+ * A validator stops attesting new blocks while it is more than this many heights behind with signing its answers.
+ * Decryption needs answers from f + 1 validators, and every quorum includes f + 1 honest validators. The chain
+ * therefore pauses until enough answers are signed.
  *
- * The value is half of `ANSWER_HEIGHTS_MAX`, the deadline in heights by which an answer must be final. The other half
- * is left for the signed answers to become final.
+ * An answer must be final within `ANSWER_HEIGHTS_MAX` heights. Half of those heights are for signing the answer, and
+ * half are for finalizing it.
  */
 const OVERDUE_HEIGHTS = ANSWER_HEIGHTS_MAX / 2;
 /** The longest time that a proposer waits for answers, as a fraction of `roundMs`. */
@@ -62,10 +67,9 @@ export const isChangePending = ({ table, pool, blocks }: NodeState, height: Heig
   );
 
 /**
- * Returns true, and sets the `gather` timer, if the proposer should wait briefly for the answers that decrypt the
- * previous block's envelopes. If the block includes those answers, clients can read the envelopes one height earlier.
- * The proposer never waits if its block has a transaction that is neither an envelope nor an answer, and never waits
- * longer than it would with an empty mempool.
+ * True if the proposer should wait briefly for answers to the previous block. In that case, also sets the `gather`
+ * timer. If the new block includes those answers, clients can decrypt the envelopes one height earlier. The proposer
+ * never waits longer than it would with an empty mempool.
  */
 export function awaitsAnswers({ node, now, out }: Context, build: Build, taken: readonly Pooled[]): boolean {
   const { table, answering, core } = node;
@@ -73,9 +77,8 @@ export function awaitsAnswers({ node, now, out }: Context, build: Build, taken: 
   if (roundInEra(build.round) > 0 || (answering.owed.size === 0 && answering.signed.size === 0)) return false;
   const waitMs = params.clearingMs + Math.min(params.idleMs, WAIT_SHARE * params.roundMs);
   const leftMs = Math.ceil(core.current.enteredAtMs + waitMs - now.monotonicMs);
-  // If the block would hold a transaction that is neither an envelope nor an answer, propose at once, so as not to
-  // delay that transaction. Ignore validator set changes here, because the proposer cannot propose a change anyway
-  // until its own answers are final.
+  // Propose at once if the block has a transaction other than envelopes and answers. Validator set changes do not
+  // count, because a change must wait until the proposer's own answers are final.
   const others = withoutChanges(node, taken, build.height);
   if (leftMs <= 0 || !others.every(({ tx }) => isEnvelope(params, tx) || isAnswer(params, tx))) return false;
   // Delay the proposal in either of these cases:
@@ -106,10 +109,9 @@ function lacksAnswers({ answering: { owed, signed }, core: { tip }, pool, table 
 /**
  * True if the proposer must leave a pending validator set change out of its block.
  *
- * A validator attests a block with a change only if all of that validator's answers (key shares for envelopes) are
- * final or in the block. The proposer cannot know when the other validators meet this condition, so it proposes the
- * change once its own answers are final. If that is too early, the round fails, and later rounds of the same height
- * leave the change out. The proposer tries again some heights later, and doubles this interval with each attempt.
+ * The proposer proposes a change once its own answers are final. That may be too early for other validators, because
+ * each one attests the change only if its own answers are final or in the block. The round can then fail, and later
+ * rounds of that height leave the change out. The proposer retries after a pause (`PAUSE_HEIGHTS`).
  */
 export function defersChange(node: NodeState, height: Height): boolean {
   const { table, answering, core } = node;
@@ -129,8 +131,10 @@ export function defersChange(node: NodeState, height: Height): boolean {
 
 /**
  * Returns `taken` without the validator set changes that could still take effect. Changes that are known to be invalid
- * stay in the result. To postpone a change, the proposer must leave it out of the block altogether. A change takes
- * effect only as a block's first transaction, so in a later position it would become final without effect.
+ * stay in the result.
+ *
+ * A proposer postpones a change by leaving it out of the block. Moving the change further back in the block would waste
+ * it, because only a block's first transaction can change the validator set.
  */
 export const withoutChanges = ({ table, blocks }: NodeState, taken: readonly Pooled[], height: Height): Pooled[] =>
   taken.filter(({ id, tx }) => blocks.changes.get(id) === "invalid" || pendingChange(table, height, tx) === null);
@@ -150,21 +154,21 @@ export function clearBlocks(context: Context): void {
 }
 
 /**
- * True if the rules for sealed transactions allow this validator to attest (prevote for) the block. Each validator
- * checks these rules itself, because a faulty proposer can ignore {@link envelopesInBlock}. The result is false in
- * these cases:
- * - The block changes the validator set, and one of this validator's answers (transactions with its key shares) is
- *   neither final nor in the block.
- * - This validator is more than `OVERDUE_HEIGHTS` heights behind with signing its answers.
- * - The block is from round 0, and adds encrypted transactions while a validator set change is pending. Answering those
- *   transactions would delay the change.
+ * True if the rules for sealed transactions allow this validator to attest the block. Each validator checks these rules
+ * itself, because a faulty proposer can ignore {@link envelopesInBlock}.
+ *
+ * If the block changes the validator set, each of this validator's answers must be final or in the block. Any other
+ * block must meet two conditions:
+ * - This validator is at most `OVERDUE_HEIGHTS` heights behind with signing its answers.
+ * - While a validator set change is pending, a block from round 0 has no envelopes. New envelopes would need answers,
+ *   which would delay the change.
  */
 function mayAttest(node: NodeState, { header, txIds, body }: Assembled): boolean {
   const { table, answering } = node;
   if (header.seatsAfter !== table.setHash) return hasAnswered(answering, txIds);
   if (header.height - Math.min(...answering.owed.keys()) > OVERDUE_HEIGHTS) return false;
-  // While a validator set change is pending, refuse a block with envelopes, but only if the block is from round 0. An
-  // honest proposer might be unaware of the change, so refusing such blocks in later rounds could fail every round.
+  // The rule against envelopes applies only to round 0. An honest proposer might not know of the pending change, so
+  // applying the rule to later rounds could make every round fail.
   return (
     roundInEra(header.round) > 0 ||
     !isChangePending(node, header.height) ||
