@@ -46,9 +46,8 @@ export type Effect =
   | { readonly type: "serveDecision"; readonly peer: PeerId; readonly height: Height }
   | { readonly type: "evidence"; readonly evidence: Evidence }
   /**
-   * P17: store the new vote floor, the height below which this validator never votes again. Raising the floor is the
-   * last step of a recovery from lost votes, so also clear the "votes may be lost" flag that the effect `forgot` has
-   * stored.
+   * P17: store the new vote floor. This validator may not vote below that height. This effect completes a recovery from
+   * lost votes, so also clear the flag that the effect `forgot` stored.
    */
   | { readonly type: "raiseFloor"; readonly voteFloor: Height }
   /**

@@ -12,18 +12,18 @@ import { NOTHING_BY_SEAT, type PeerState } from "./state";
 import { editState, emit, note, type StepContext } from "./stepContext";
 
 /**
- * Applies the new seat numbers after a change of the validator set. If the new tip's certificate contains a vote by
- * this validator, also compares that vote with the validator's store (P17). A mismatch can force the validator to
- * become an observer, and the validator then takes no seat in the new set.
+ * Applies the new seat numbers after a validator set change.
+ *
+ * P17: the new tip's certificate may contain this validator's own vote. If the store does not hold that vote, the
+ * validator may have to become an observer. It then takes no seat in the new set.
  */
 export function changeSeats(context: StepContext, seating: Seating, certificate: FinalityCertificate | null): void {
   if (context.state.seat === null) {
     renumber(context, seating);
     return checkOwnVotes(context, certificate, seating.seatAtTip);
   }
-  // `checkOwnVotes` must run before `renumber`, because `renumber` clears `state.revival`. After a revival (the agreed
-  // restart of a stuck table, P43), a validator is allowed to have forgotten its earlier votes. Without
-  // `state.revival`, the check would treat those votes as a new loss.
+  // Check the votes before `renumber` clears `state.revival`. A revival allows a validator to have forgotten its
+  // earlier votes (P43). Without `state.revival`, the check would treat those votes as newly lost.
   checkOwnVotes(context, certificate, seating.seatAtTip);
   renumber(context, context.state.seat === null ? { ...seating, seat: null } : seating);
 }
@@ -43,9 +43,8 @@ function renumber(context: StepContext, { seat, peers, mayHaveVoted }: Seating):
     if (state.mode.type !== "stopped") editState(context).mode = { type: "active" };
     return;
   }
-  // This node has just gained a seat. Normally it has never voted, so it may vote at once. But if its keys come from a
-  // key file, a process with another store may already have voted with them (`mayHaveVoted`, P36). This node then
-  // recovers as if it had lost those votes.
+  // This node has just gained a seat, and normally votes at once. If `mayHaveVoted` is set, it first recovers as if it
+  // had lost votes (P36). Its keys then come from a key file, so another process may have voted with them.
   if (state.seat === null) {
     if (state.mode.type !== "stopped") editState(context).mode = { type: "active" };
     if (mayHaveVoted && state.mode.type !== "stopped") return enterAmnesia(context);

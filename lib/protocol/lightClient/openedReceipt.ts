@@ -32,9 +32,8 @@ import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
 const OPENED_RECEIPT_FORMAT = "roundtable-receipt/4";
 /**
- * The maximum size of a receipt file that includes a decrypted payload. It has room for the sealed transaction and for
- * six maximum-size transactions with decryption shares (answers). A network of sixteen validators needs six answers,
- * which is f + 1, to decrypt a transaction.
+ * The maximum size of an opened receipt's file. The sealed transaction and six maximum-size answers fit in this size.
+ * Decryption needs f + 1 answers, so six are enough for sixteen validators.
  */
 export const OPENED_BYTES_MAX = 4 * 1024 * 1024;
 

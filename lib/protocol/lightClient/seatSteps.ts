@@ -14,10 +14,11 @@ import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { checkForm, checkSignatures } from "./certificate";
 
 /**
- * P40: whether a validator set change (a step) must come with the table's parameters. This matters only if the
- * parameters have changed since the genesis. Receipts usually omit the parameters, so they are verified with
- * "optional". After a step without parameters, the configuration has the correct validators, but its `params` may be
- * wrong.
+ * P40: whether each validator set change must include the table's amended parameters. This has no effect if the
+ * parameters were never amended.
+ * - "required": a change that omits the amended parameters is invalid.
+ * - "optional": a change may omit the parameters, as the changes in a receipt usually do. The resulting `ChainConfig`
+ *   then has the correct validators, but its `params` may be wrong.
  */
 export type StepParams = "required" | "optional";
 

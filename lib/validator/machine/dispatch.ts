@@ -272,9 +272,9 @@ function onLookedUp(context: Context, { purpose, ids, places: stored }: NodeInpu
     case "change":
       return onChangeLookedUp(context, ids[0] as TxId, purpose.tx, places[0] !== null);
     case "answers":
-      // Do not limit `places` to the deduplication window (`withinWindow`). The window lets a client submit an old
-      // transaction again. No client resubmits an answer (a validator's decryption shares for sealed transactions), so
-      // an answer in the log is a duplicate however old it is.
+      // An answer holds a validator's decryption shares. An answer in the log is a duplicate however old it is, so do
+      // not apply `withinWindow`. The deduplication window lets clients resubmit old transactions, but no client
+      // resubmits an answer.
       return onAnswersLookedUp(context, ids, places);
     case "block":
       return onRepeatsFound(context, purpose.blockId, ids, places);

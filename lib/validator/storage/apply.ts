@@ -1,7 +1,7 @@
 /**
- * Applies a write batch to the database tables. Every store implementation uses this module, and itself only reads and
- * writes the database tables, atomically. This module has all the rules:
- * - Which message is stored in a vote slot, the record of what this validator signed for one height, round and kind.
+ * Applies a write batch to the database tables. Each store implementation provides only atomic reads and writes, and
+ * leaves all the rules to this module:
+ * - Which message is stored in a vote slot. A slot records what this validator signed for one height, round and kind.
  * - Which block may follow the tip.
  * - What is deleted once a height is decided.
  */
@@ -57,8 +57,8 @@ export interface Tables {
   keepCertificate(certificate: Certificate): void;
   keepCandidate(candidate: Candidate): void;
   /**
-   * Makes the block the tip and removes its transactions from the pool. If the block is already stored as a candidate
-   * (a proposed block that a vote depends on), the candidate's body is kept.
+   * Makes the block the tip and removes its transactions from the pool. If the block was already stored as a proposal
+   * (a candidate), reuses that stored body.
    */
   append(block: FinalBlock): void;
   /**
@@ -137,9 +137,8 @@ export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
 }
 
 /**
- * P43: stores the revival, which is the plan to restart a stuck network at a given height. Once the revival allows
- * voting to resume (`isOpen`), this function lowers the vote floor (the lowest height at which this validator may sign)
- * to the revival's height.
+ * P43: stores a revival, the plan to restart a stuck table at a given height. If the revival is open for voting, also
+ * lowers the vote floor to that height.
  *
  * If the tip has already reached the revival's height, the floor stays as it is. A block at or above that height may
  * have raised the floor on purpose, for example because this validator gave up its seat (P32).
@@ -226,9 +225,10 @@ function refuseBlocks(tip: TipMark | null, { anchor, skipped, blocks }: NonNulla
 /**
  * P25: throws if the store must not accept this genesis. There are two such cases:
  * - The store already belongs to another network.
- * - The genesis is outdated. The first validators may need several attempts to agree on a genesis, and this validator
- *   has already acknowledged a later attempt. The store still accepts an outdated genesis if the same write sets
- *   `forgot`, the flag that says that some of the validator's votes may be lost (P36).
+ * - The genesis is outdated: this validator has acknowledged a later attempt to agree on a genesis.
+ *
+ * P36: the store accepts an outdated genesis if the batch also sets `forgot`. That flag says that the validator may
+ * have lost votes.
  */
 function refuseGenesis(tables: Tables, signedGenesis: SignedGenesis, { promisedAttempt, forgot }: WriteBatch): void {
   const { signedGenesis: held } = tables;

@@ -1,6 +1,6 @@
 /**
- * Corrects one flipped bit in a record. This is needed because some records cannot be downloaded again: no peer has a
- * validator's keys or unsent submissions.
+ * Corrects one flipped bit in a record. This is needed because some records cannot be downloaded again. For example,
+ * no peer has a validator's unsent submissions.
  *
  * The checksum could mistake heavier damage for one flipped bit (checksum.ts), so a correction is accepted only if
  * hashes or signatures confirm it. Votes and the metadata about votes are never corrected, because a validator recovers
@@ -106,8 +106,8 @@ function isSignedGenesis(bytes: Bytes): boolean {
 }
 
 /**
- * Whether a stored header contains the hash of this corrected validator set. Two headers are tried: that of the last
- * block before the set took effect, and that of the newest block.
+ * Whether a stored header contains the hash of this corrected validator set. Tries the last header before the set took
+ * effect, and then the newest header.
  */
 async function isNamedSet(reader: Reader, bytes: Bytes): Promise<boolean> {
   const [set, signedGenesis] = [setRecord.decode(bytes), await readSignedGenesis(reader)];
@@ -120,9 +120,8 @@ async function isNamedSet(reader: Reader, bytes: Bytes): Promise<boolean> {
     ["blocks", (await reader.lastKey("blocks", EVERYTHING)) ?? ""],
   ] as const) {
     const block = open(table, key, blockRecord, await reader.get(table, key));
-    // P40: if the chain's parameters were amended, the stored validator set also holds the new parameters. The set's
-    // hash does not cover them, so `provesParams` checks them against the header's `seedAfter`. That field contains
-    // their hash only in the block that changed the set, so no other block can confirm amended parameters.
+    // P40: the set's hash does not cover amended parameters, so check those against the header's `seedAfter`. Only the
+    // block that changed the set has the parameters' hash in that field.
     if (typeof block === "object" && block.header.seatsAfter === hash && provesParams(block.header.seedAfter, params))
       return true;
   }

@@ -24,17 +24,14 @@ import { broadcastStatus } from "./status";
 const FORGOTTEN_HEIGHTS = 3;
 
 /**
- * Compares a received vote or proposal from this validator's own seat with what this validator has stored. Returns
- * true, and also reacts, in two cases:
- * - The store lacks the message. The validator starts to recover from lost votes (`enterAmnesia`).
- * - The store holds a different message. Another process signs for the seat, so the validator stops voting
- *   (`standDown`).
+ * Compares a received vote or proposal from this validator's own seat with the store. Returns true in two cases:
+ * - The store lacks the message. The validator then starts to recover from lost votes.
+ * - The store holds a different message. The validator then stops voting, because another process signs for its seat.
  */
 export function failsDoubleSignCheck(context: StepContext, vote: SlotMessage): boolean {
   const { seat, voteFloor, current } = context.state;
   if (vote.seat !== seat || vote.height < voteFloor) return false;
-  // P43: votes from before a revival (the agreed restart of a stuck table) are not checked, because this validator is
-  // allowed to have forgotten them.
+  // P43: do not check votes from before a revival. A revival allows this validator to have forgotten those votes.
   if (vote.round < (revivalAt(context.state, vote.height)?.round ?? 0) || isGivenUp(context.state, vote)) return false;
   const remembered = vote.height === current.height ? ownIn(context, vote) : undefined;
   if (remembered === undefined) enterAmnesia(context);
@@ -70,17 +67,14 @@ function observe(context: StepContext): void {
 export const canRecover = (n: number): boolean => n > 3;
 
 /**
- * P17: true if this validator has lost stored votes, and is not yet past the heights at which it may have cast them. If
- * the validator set changes during that time, the validator must repeat its recovery.
- *
- * The recovery picks a vote floor (the lowest height at which the validator may vote) from the heights that the old set
- * reports. A new set can decide blocks without those validators, so their reports may be too low.
+ * P17: true if this validator must repeat its recovery from lost votes when the validator set changes. The recovery
+ * computes the vote floor from the heights that the old set reports. A new set can decide blocks without the old
+ * validators, so that floor may be too low.
  *
  * The result is true in two cases:
- * - The validator has raised its vote floor, and is still two or more heights below that floor.
- * - P43: the validator lost its votes before a revival (the agreed restart of a stuck table), and is not yet past the
- *   revival's height. In addition, some participant had cast a finality vote at that height (`finalRound`), so a block
- *   may already have been final there.
+ * - The validator has raised its vote floor, and is still two or more heights below the floor.
+ * - P43: the validator lost its votes before a revival, and has not yet passed the revival's height. This case applies
+ *   only if a participant reported a finality vote at that height, because a block may then be final there.
  */
 export function isAwaitingFloor({ seat, voteFloor, current, revival }: State, table: StepContext["table"]): boolean {
   const isRevived = !!revival?.wasLost && revival.finalRound !== null && current.height <= revival.height;
@@ -108,9 +102,8 @@ export function enterAmnesia(context: StepContext): void {
 }
 
 /**
- * P17, P36: true if the sender of this Status may not vote yet, because it is below its vote floor (the lowest height
- * at which it may vote). Such a sender may have lost its stored data, so the chain may be far ahead of the height that
- * it reports.
+ * P17, P36: true if the sender of this Status is still below its vote floor. Such a sender may have lost its stored
+ * data, so the chain may be far ahead of the reported height.
  */
 export const isRecovering = ({ height, voteFloor }: Status): boolean => voteFloor > height;
 
@@ -155,14 +148,13 @@ export function endListening(context: StepContext): void {
 }
 
 /**
- * Once a quorum (q) of other validators have reported their final heights, raises the vote floor (the lowest height at
- * which this validator may vote) above every vote that it has lost.
+ * Raises the vote floor above every lost vote, once a quorum of other validators have reported their final heights.
  *
  * To see why the new floor is high enough, suppose that this validator once voted at height h:
  * 1. Block h − 1 was final by then, so a quorum had voted for it.
  * 2. To vote at height h − 1, each honest member of that quorum must have finalized block h − 2.
  * 3. Any two quorums share an honest validator, so at least one report is h − 2 or higher.
- * 4. The floor is the highest report plus `FORGOTTEN_HEIGHTS` (3), and so is above h.
+ * 4. The floor is at least the highest report plus `FORGOTTEN_HEIGHTS` (3), and so is above h.
  */
 function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Height>): void {
   const { q } = context.table;
@@ -171,18 +163,16 @@ function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Hei
   note(context, { type: "amnesia", heard: heights.size, needed: q });
   if (!raising) return;
   const voteFloor = Math.max(context.state.voteFloor, ...heights.values()) + FORGOTTEN_HEIGHTS;
-  // Put the new floor into the state now, without waiting for the runtime to store it. The validator set may change
-  // during the write, and the recovery must then start over with reports from the new set. `isAwaitingFloor` can detect
-  // that case only if the floor is already in the state.
+  // Set the new floor now, before the runtime has stored it. If the validator set changes during the write, the
+  // recovery must start over. `isAwaitingFloor` reads the floor from the state to decide that.
   editState(context).voteFloor = voteFloor;
   emit(context, { type: "raiseFloor", voteFloor });
 }
 
 export function onFloorRaised(context: StepContext, voteFloor: Height): void {
   const { mode } = context.state;
-  // Do nothing if the recovery from lost votes was interrupted while the vote floor was being stored. For example, a
-  // change of the validator set restarts the recovery, and a revival (the agreed restart of a stuck table, P43) ends
-  // it.
+  // Do nothing if the recovery was interrupted while the runtime stored the floor. For example, a validator set change
+  // restarts the recovery, and a revival ends the recovery (P43).
   if (mode.type !== "amnesiac" || !mode.raising) return;
   editState(context).voteFloor = Math.max(voteFloor, context.state.voteFloor);
   editState(context).mode = { type: "active" };

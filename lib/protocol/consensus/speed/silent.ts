@@ -41,9 +41,8 @@ export function awaitedMark(table: ChainConfig, state: State): SilentMark | unde
 }
 
 /**
- * True if this validator gives up round 0 at once when the round's leader is silent, as it does in later rounds. False
- * at a table that is meant for teaching, where the audience should see round 0 time out. A table counts as such if its
- * rounds begin with a pause (`clearingMs` > 0). The runtime can force the result to true with `alwaysSkips`.
+ * True if this validator skips a silent leader in round 0 too, and not only in later rounds. A table with a clearing
+ * phase is meant for teaching, and lets the audience see round 0 time out. `alwaysSkips` overrides that exception.
  */
 const isForSpeed = ({ params }: ChainConfig, { alwaysSkips }: State): boolean => alwaysSkips || params.clearingMs === 0;
 
@@ -51,8 +50,8 @@ const isForSpeed = ({ params }: ChainConfig, { alwaysSkips }: State): boolean =>
 export function isSkippingSilentLeader(table: ChainConfig, state: State): boolean {
   const { round, phase, enteredAtMs } = state.current;
   const mark = awaitedMark(table, state);
-  // If the leader was marked as silent only when the previous round failed, its vote may merely be late. So do not skip
-  // until this round's opening pause (the clearing phase) is over. If the vote arrives by then, it removes the mark.
+  // If the leader's mark is new in this round, wait until the clearing phase ends. The leader's vote in the previous
+  // round may merely be late, and would clear the mark.
   if (mark === undefined || (phase.clearing && mark.markedMs >= enteredAtMs)) return false;
   return roundInEra(round) > 0 || isForSpeed(table, state);
 }
@@ -73,20 +72,19 @@ function missedLeader(context: StepContext): Seat | null {
   const seat = awaitedLeader(table, state);
   if (nullifyCertificate === null || seat === null || seat === state.seat) return null;
   if (nullifications[seat] !== null || nullifyCertificate.signers.includes(seat)) return null;
-  // An observer may lack the commitment only because it has no link to the committer. A nullify vote with the reason
-  // `noProposal` shows that the voter did get the commitment, so the observer does not mark the committer.
+  // An observer does not mark the committer if a nullify vote has the reason `noProposal`. That reason shows that the
+  // voter received the commitment. The observer may just have no link to the committer.
   return state.seat === null && commitment === null && nullifyCertificate.reasons.includes(REASON.noProposal)
     ? null
     : seat;
 }
 
 /**
- * Marks as silent every validator that has not voted at this height. Does so only if a leader has already been marked
- * at this height. If several validators go offline together, the table then waits for one timeout, and not for one
- * timeout per validator. An observer does nothing here, because it sees too few votes.
+ * Marks as silent every validator that has not voted at this height, if this height already has a mark. Several
+ * validators that go offline together then cost one timeout in total. An observer does nothing here, because it sees
+ * too few votes.
  *
- * Call when a round's opening pause (the clearing phase) ends. By then, every running validator has had time to vote in
- * the previous, failed round.
+ * Call when a round's clearing phase ends. By then, every running validator has had time to vote in the previous round.
  */
 export function markAbsent(context: StepContext): void {
   const { table, state } = context;
@@ -98,9 +96,8 @@ export function markAbsent(context: StepContext): void {
 /**
  * True if this validator has marked a seat as silent at the current height.
  *
- * `markAbsent` requires this before it marks all validators that have not voted. A mark from an earlier height is not
- * enough: a leader with such a mark has its round skipped at once, often before the slowest running validator has
- * voted. `markAbsent` would then wrongly mark that slow validator after every skipped round.
+ * Older marks must not trigger `markAbsent`. They make the table skip a round at once, often before the slowest running
+ * validator has voted. `markAbsent` would then wrongly mark that validator.
  */
 const hasNewMark = ({ bySeat, current }: State): boolean =>
   bySeat.silent.some(({ height }) => height === current.height);
@@ -113,9 +110,8 @@ const hasVoted = ({ current }: State, seat: Seat): boolean =>
 function addMark(context: StepContext, seat: Seat, round: Round): void {
   const { bySeat, current } = context.state;
   if (bySeat.silent.some((each) => each.seat === seat)) return;
-  // Give a validator that has just come back time to catch up before marking it again. With a new mark, this node would
-  // stop waiting for the validator, which would then fall behind again. `returned` records when the validator came
-  // back, in ticks (a tick is half of `roundMs`).
+  // Do not mark a validator that came back in the last `LAG_TICKS_MAX` ticks. It needs time to catch up, and would fall
+  // behind again if this node stopped waiting for it.
   if (tickOf(context) - (bySeat.returned?.get(seat) ?? -Infinity) <= LAG_TICKS_MAX) return;
   const [height, nowMs] = [current.height, context.now.monotonicMs];
   changeBySeat(context, { silent: [...bySeat.silent, { seat, height, markedMs: nowMs, toldMs: nowMs }] });
@@ -134,9 +130,8 @@ export function noteSkipped(context: StepContext, deadlineMs: number): void {
   const { table, state, now } = context;
   const { height, round, enteredAtMs } = state.current;
   if (now.monotonicMs - enteredAtMs >= (table.params.clearingMs + deadlineMs) / 2) return;
-  // The other validators may have skipped the round before this node has marked its leader as silent. Each node makes
-  // such marks when its own clearing phase ends (`markAbsent`), and some nodes get there sooner. `missed` is the leader
-  // in that case, so that the round is still reported as skipped.
+  // Report the round as skipped even if this node has not marked the leader yet (`missed`). Other validators may have
+  // ended their clearing phase sooner, and so may already have marked the leader in `markAbsent`.
   const missed = table.params.clearingMs > 0 && hasNewMark(state) ? missedLeader(context) : null;
   const seat = awaitedMark(table, state)?.seat ?? (missed !== null && !hasVoted(state, missed) ? missed : null);
   if (seat !== null) note(context, { type: "skipped", height, round, seat });
@@ -159,13 +154,11 @@ export function unmarkSilent(context: StepContext, seat: Seat): void {
 /** A validator stops counting as silent when its Status shows that it is at most this many heights behind this node. */
 const LAG_MAX = 16;
 /**
- * A validator stops counting as silent when it is only a short time behind, even if that is more than `LAG_MAX`
- * heights. Its Status must report a height that this node completed at most this many ticks ago. A tick is half of
- * `roundMs`.
+ * A validator's silent mark is cleared if its Status reports a height that this node completed at most this many ticks
+ * ago. This holds even if the validator is more than `LAG_MAX` heights behind. A tick is half of `roundMs`.
  *
- * The limit is 4 ticks because the reported height is two round trips old when it arrives: the validator first syncs
- * blocks, and then sends its Status. Each round trip may take up to `roundMs`. A validator with a longer round trip
- * could not meet a deadline as a leader anyway.
+ * Four ticks allow for two round trips of `roundMs` each: the validator first syncs blocks, and then sends its Status.
+ * A validator with a longer round trip would miss its deadlines as a leader anyway.
  */
 const LAG_TICKS_MAX = 4;
 
@@ -192,11 +185,11 @@ export function notePassed(context: StepContext): void {
 }
 
 /**
- * Clears a validator's silent mark if its Status shows that it is not far behind. This node then waits for that
- * validator again when it leads a round (invariant L20). Call for each Status of a validator that may vote.
+ * Clears a validator's silent mark if its Status shows that it is not far behind. This node then waits again in the
+ * rounds that the validator leads (invariant L20). Call for each Status of a validator that may vote.
  *
- * A vote clears the mark too, but a distant or slow validator could not get rid of its mark by voting. Its peers do not
- * wait for a marked validator, so its votes always arrive after they have moved on to the next height.
+ * A distant or slow validator needs this rule. Peers do not wait for a marked validator, so its votes arrive too late
+ * to clear the mark.
  */
 export function noteLag(context: StepContext, seat: Seat, height: Height): void {
   const { bySeat, current } = context.state;
@@ -209,10 +202,9 @@ export function noteLag(context: StepContext, seat: Seat, height: Height): void 
 }
 
 /**
- * This node stops broadcasting to a silent validator once the validator has been marked for more than this many
- * heights, and for at least `roundMs`. The delay protects a validator that was marked by mistake: a round trip takes
- * less than `roundMs`, so its next vote arrives first and clears the mark. Without the delay, a distant validator would
- * have to sync before each round that it leads, and would miss the deadline.
+ * This node stops broadcasting to a validator whose silent mark is more than this many heights old. The mark must also
+ * be at least `roundMs` old. This delay lets a wrongly marked validator clear the mark with its next vote. Without the
+ * delay, a distant validator would have to sync before each round that it leads, and would miss the deadline.
  */
 const LIVE_HEIGHTS = 4;
 

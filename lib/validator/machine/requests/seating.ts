@@ -3,10 +3,10 @@
  * newcomers' requests for a seat, and forwards them to its peers. It approves a request in any of these cases:
  * - The seat's current validator is absent.
  * - The seat's current validator is handing the seat to the newcomer.
- * - The local user has offered the seat to the newcomer.
+ * - The operator has offered the seat to the newcomer.
  *
- * An approval is automatic, unless the local user has vouched for the newcomer (confirmed trust in its keys) for that
- * seat. The approval is then manual, and carries the flag `vouched`.
+ * An operator can vouch for a newcomer, which declares trust in the newcomer's keys. If the vouch covers the requested
+ * seat, the approval carries the flag `vouched` and counts as manual. Otherwise the approval is automatic.
  */
 
 import type { Bytes } from "@/lib/base/bytes";
@@ -89,9 +89,8 @@ export function onAsk(context: Context, from: PeerId | null, message: Extract<Se
   keepAsk(node, { id, change, consent, approvals: new Map(), ...(isQuiet && { isQuiet }) });
   if (!isQuiet) {
     sendTo(context, othersThan(context, from), message);
-    // A newcomer must wait several blocks for its approval, so keep the table out of idle mode (one block a minute).
-    // `leaveIdleMode` postpones the start of idle mode, but also sends a Status to every peer. To save those messages,
-    // skip the call if idle mode is already postponed as far as possible.
+    // Postpone idle mode, because a newcomer must wait several blocks for its approval. `leaveIdleMode` sends a Status
+    // to every peer, so skip the call if idle mode is already postponed as far as possible.
     if (node.core.idleFrom < node.core.current.height + heightsUntilIdle(node.table)) leaveIdleMode(context);
   }
   reportStandIns(context);
@@ -109,8 +108,8 @@ const isOfSame = (a: SeatChange, b: SeatChange): boolean =>
 export function onApproval(context: Context, from: PeerId | null, id: ChangeId, approval: Approval): void {
   const { seating, bySeat } = context.node;
   const [ask, ofMotion] = [bySeat.asks.get(id), motionChangeOf(seating, id)];
-  // P41: the approvals of a motion (an operator's request for an amendment or a removal) are not forwarded. The
-  // validators that support the motion are connected to each other, so each one sends only its own approval.
+  // P41: a motion is an operator's request for an amendment or a removal. This validator sends only its own approval of
+  // a motion. It forwards no others, because the motion's supporters are connected to each other.
   if (ofMotion !== undefined && approval.vouched && isNewApproval(ofMotion, approval)) {
     ofMotion.approvals.set(approval.seat, approval);
     if (from === null) repeatApproval(context, ofMotion, seatedPeers(context));
@@ -166,10 +165,9 @@ export function repeatAsks(context: Context): void {
 }
 
 /**
- * P41: if the operator has asked to leave the table without a successor, makes sure that a valid request to remove this
- * validator's seat exists. The operator asks only once, but the request that the node sends to its peers does not last.
- * It is lost in a restart, becomes invalid when the validator set changes, and expires at a fixed height. In each case
- * this function sends a new request.
+ * P41: sends a new request to remove this validator's seat, if the operator wants to leave without a successor and no
+ * valid request exists. A request is lost in a restart, becomes invalid when the validator set changes, and expires at
+ * a fixed height.
  */
 function renewRemoval(context: Context): void {
   const { node } = context;
@@ -182,10 +180,9 @@ function renewRemoval(context: Context): void {
 
 /**
  * P31: decides whether this validator approves a validator set change. Returns:
- * - `vouched` (a manual approval) if the local user has vouched for the newcomer (trusts it) to take this seat, or if
- *   the change removes a validator at that validator's own request;
- * - `unvouched` (an automatic approval) if the newcomer replaces an absent or departing validator, and the user has not
- *   vouched for it to take this seat;
+ * - `vouched`, a manual approval, if the operator has vouched for the newcomer to take this seat.
+ * - `vouched` also if a validator has requested its own removal.
+ * - `unvouched`, an automatic approval, if any other newcomer replaces an absent or departing validator.
  * - null if this validator does not approve the change.
  */
 function approvalKindFor(context: Context, { change, approvals }: SeatRequest): "vouched" | "unvouched" | null {
@@ -202,10 +199,9 @@ function approvalKindFor(context: Context, { change, approvals }: SeatRequest): 
 }
 
 /**
- * P32: true if the change would remove or replace this validator while transactions that clients submitted to it are
- * still pending. The validator delays its approval until those transactions are final, because its disk may hold the
- * only copy. It waits only for the transactions pending at the first call, so that new submissions cannot delay the
- * handover forever.
+ * P32: true if this validator must delay its approval of its own removal or replacement. It waits until the
+ * transactions that clients submitted to it are final, because its disk may hold the only copy. Only the transactions
+ * that were pending at the first call count, so new submissions cannot delay the handover forever.
  */
 function awaitsOwn(node: NodeState, ask: SeatRequest): boolean {
   const { core, pool } = node;
@@ -284,9 +280,8 @@ export function onLeave(context: Context, successor: PublicKey | null): void {
   seating.leaving = { successor };
   noteRequests(seating, { type: "leave", successor });
   for (const [key, scope] of seating.vouches) if (scope === seat && key !== successor) seating.vouches.delete(key);
-  // If the user's earlier decision was to remove this seat, `seating.own` still holds the removal request. Drop that
-  // request. Otherwise this node would submit the removal once it is approved, even if the user has now named a
-  // successor.
+  // Drop any earlier request to remove this seat. Otherwise this node could still submit that removal after the user
+  // has named a successor.
   seating.own = null;
   if (successor !== null) invite(context, successor, seat);
   const ask = successor === null ? askForRemoval(node, seat) : null;

@@ -22,9 +22,9 @@ export interface Execution {
    */
   isReady: boolean | null;
   /**
-   * B2: shows how far the bridge to Layer 1 has followed the validator set changes. After a change, the bridge's old
-   * committee must sign a handover to the new committee. This field is the start height of the newest validator set
-   * whose handover is complete or was not needed. Absent if the executor's last report named no height.
+   * B2: the first height of the newest validator set that the bridge to Layer 1 has caught up with. The bridge catches
+   * up when its old committee has signed a handover to the new committee, or when no handover is needed. Absent if the
+   * executor's last report named no height.
    */
   settledFrom?: Height | undefined;
   /**
@@ -38,8 +38,9 @@ export interface Execution {
   /** True once the node has caught up with the table in this run (execution/feature.ts). */
   hasCaughtUp: boolean;
   /**
-   * The time since which the node has seen no sign that it is behind. After long enough without such a sign, the node
-   * counts as caught up. Null while the node knows that it is behind, and after it has caught up.
+   * The time at which the current quiet period began. A quiet period lasts while the node sees no sign that it is
+   * behind. After a long enough quiet period, the node counts as caught up. Null if the node knows that it is behind,
+   * or has already caught up.
    */
   quietSinceMs: number | null;
 }
@@ -72,9 +73,8 @@ export const isReadyForSeat = (execution: Execution | undefined, nowMs: number):
  */
 const LONG_LOG_ENTRIES = 2_048;
 /**
- * A new node that is more than this many blocks behind skips the bodies of old blocks during sync. This applies only if
- * the log is longer than `LONG_LOG_ENTRIES`, because the node's executor then starts from a snapshot of the Ethereum
- * state.
+ * A new node skips the bodies of old blocks during sync if it is more than this many blocks behind. `skipIfLong`
+ * applies this limit only when the executor will start from a snapshot of the Ethereum state.
  *
  * A lower value would save nothing. The snapshot is itself a few blocks old, and the executor needs the body of every
  * block after the snapshot.

@@ -23,8 +23,8 @@ import type { TileWrite } from "@/lib/validator/records/writes";
 export interface Log {
   readonly range: CompactRange;
   /**
-   * The last, partially filled tile in each tier of the transaction log's Merkle tree, keyed by `tileKey`. A tile is a
-   * stored chunk of the tree's hashes, and a tier is one layer of tiles.
+   * A tile is a stored chunk of the Merkle tree's hashes, and a tier is one layer of tiles. This map holds each tier's
+   * last, partially filled tile, keyed by `tileKey`.
    */
   readonly edge: ReadonlyMap<string, Bytes>;
 }
@@ -34,9 +34,7 @@ export const EMPTY_LOG: Log = { range: EMPTY_RANGE, edge: new Map() };
 export interface Grown {
   readonly log: Log;
   readonly root: LogRoot;
-  /**
-   * The full contents of each tile (a stored chunk of the Merkle tree's hashes) that the appended transactions changed.
-   */
+  /** The full contents of each tile that the append changed. */
   readonly tiles: readonly TileWrite[];
 }
 
