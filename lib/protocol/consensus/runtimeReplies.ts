@@ -39,9 +39,8 @@ function broadcastProposal(context: StepContext, proposal: Extract<SlotMessage, 
   if (at.received === null) editRound(context, round).received = { proposal, from: null, statusSent: true, atMs };
   const bundle = bundleOf(context, round);
   if (bundle === null || at.commitment === null) return;
-  // Report this validator's own proposal to the trace and the web UI. For a peer's proposal, `recordProposal` emits
-  // this note. The call to `recordProposal` below will not, because the round's `received` field has already been set
-  // above.
+  // Report this validator's own proposal to the trace and the web UI. `recordProposal` does not report it, because
+  // `received` is already set.
   const { txCount } = bundle.header;
   if (at.received === null)
     note(context, { type: "proposed", height, round, proposer: seat, blockId, carriedFrom, txCount });

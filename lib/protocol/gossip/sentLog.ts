@@ -15,9 +15,8 @@ export interface SentLog {
   /** The monotonic time at which a very slow link would have delivered everything that was sent so far. */
   drainedAtMs: number;
   /**
-   * When the record of sent items (`copies`) may be cleared. The record is kept beyond the estimated delivery time,
-   * `drainedAtMs`, because the link may be even slower than assumed. The peer would then request a transaction again,
-   * and this node must still know that it has already sent the transaction.
+   * The time from which `copies` may be cleared. It is later than `drainedAtMs`, because the link may be even slower
+   * than assumed. If the peer then requests a transaction again, this node must still know that it has sent a copy.
    */
   keptUntilMs: number;
 }
@@ -36,9 +35,8 @@ interface Copy {
 /** The assumed speed of a link: 200 kbit/s, as when five links share an uplink of 1 Mbit/s. */
 const SLOW_BYTES_PER_MS = 25;
 /**
- * The shortest estimated queueing time for which a sent transaction counts as in transit. A transaction that is queued
- * for less time arrives before the peer's request for it would be due. If the peer requests it anyway, the peer really
- * lacks it, so this node sends it again.
+ * A copy counts as in transit only if its estimated queueing time is at least this long. A faster copy arrives before
+ * the peer would request it. If a request comes anyway, the peer really lacks the item, and this node sends it again.
  */
 const QUEUED_MIN_MS = 150;
 /**
@@ -69,9 +67,9 @@ export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"],
   const queuedMs = Math.min(QUEUED_MAX_MS, Math.max(0, log.drainedAtMs - nowMs) + bytes / SLOW_BYTES_PER_MS);
   log.drainedAtMs = nowMs + queuedMs;
   const isRepeated = log.copies.has(id);
-  // The send queue seems short, so a later request for this ID will be served at once (`untilMs` is now). Still record
-  // that the ID was sent, so that sending it again counts as a repeat. A repeat can happen here when other links fill
-  // the shared uplink, which makes this link slower than estimated.
+  // The send queue seems short, so set `untilMs` to now: this node serves any later request at once. Still record the
+  // copy, so that the next copy counts as a repeat. The link can be slower than estimated if other links fill the
+  // uplink.
   if (queuedMs < QUEUED_MIN_MS) {
     remember(log.copies, id, { after, untilMs: nowMs, isRepeated }, COPIES_MAX);
     return;
@@ -84,11 +82,10 @@ export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"],
 }
 
 /**
- * Decides whether to respond to a peer's request for a transaction or block. Returns false if the request should be
- * ignored, because this node has already sent the item, and that copy may still be in transit. `isNews` and `isUrgent`
- * can each justify sending a second copy anyway.
- * @param isNews a transaction is sent with the ID of its predecessor, the transaction that must come first. This
- *   callback gets the ID that was sent with the earlier copy, and returns true if the predecessor has changed since.
+ * True if this node should respond to a peer's request for a transaction or block. The node ignores the request while
+ * an earlier copy may still be in transit. `isNews` and `isUrgent` can each justify a second copy anyway.
+ * @param isNews gets the predecessor that the earlier copy named ({@link Copy.after}). Returns true if the transaction
+ *   now has a different predecessor.
  * @param isUrgent whether a consensus round depends on the transaction
  */
 export function takeRequest(

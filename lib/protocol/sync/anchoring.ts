@@ -1,7 +1,7 @@
 /**
- * P22: schedules the requests for an anchor, which is a recent final block at which a node starts its chain. A node
- * that adopts an anchor skips all history before the deduplication window (the newest transactions, which a block must
- * not repeat).
+ * P22: schedules the requests for an anchor, which is a recent final block at which a node starts its chain. The
+ * deduplication window holds the newest transactions, which a block must not repeat. A node that adopts an anchor skips
+ * all history before that window.
  *
  * The node asks one peer at a time, and continues ordinary sync meanwhile. A faulty peer can therefore waste only the
  * time that it is given to respond. The state is plain data. lib/validator/machine decides whether the node wants an
@@ -24,9 +24,8 @@ export interface Anchoring {
 }
 
 /**
- * A period in which the node tests whether ordinary block sync makes progress, before it gives up and skips to a recent
- * final block (an anchor). The trial begins when a verified anchor proves that the node is far behind: by more than the
- * deduplication window, the number of recent transactions that a block must not repeat.
+ * A period in which the node tests whether ordinary block sync makes progress. If sync does not, the node skips to an
+ * anchor. The trial begins when a verified anchor proves that the node is more than one deduplication window behind.
  */
 interface Trial {
   /** The tip when the trial began. */
@@ -104,9 +103,9 @@ export const hasPruned = ({ prunedBelow }: Anchoring, peer: PeerId, height: Heig
   (prunedBelow.get(peer) ?? 0) > height;
 
 /**
- * Cancels the planned skip to a recent block (the anchor) if ordinary block sync is making enough progress, by ending
- * the {@link Trial}. Enough means that sync has reached the anchor's height, or has delivered about one full response.
- * A lower bar would let a faulty peer hold the node back, by serving one block at a time.
+ * Ends the {@link Trial} if ordinary block sync has made enough progress. The node then does not skip to the anchor.
+ * Sync must have reached the anchor's height, or have delivered about one full response. If less were enough, a faulty
+ * peer could hold the node back by serving one block at a time.
  */
 export function noteProgress(anchoring: Anchoring, { height, logSize }: Position): void {
   const { trial } = anchoring;

@@ -74,9 +74,9 @@ export interface TransactionsMessage {
    */
   readonly after?: readonly Predecessor[];
   /**
-   * The size of the sender's log (its number of final transactions) at a time when `txs` were still pending (P19). If
-   * any of `txs` has become final since, the receiver knows that its log index is at least this number. Sent only on
-   * tables of genesis version 3, and only together with `after`.
+   * The sender's log size at a time when `txs` were still pending (P19). If one of `txs` has become final since, that
+   * transaction's log index is at least this number. Sent only on tables of genesis version 3, and only together with
+   * `after`.
    */
   readonly pendingAt?: number;
   /**
@@ -164,8 +164,8 @@ export interface Anchor {
 
 export interface AnchorStart {
   /**
-   * The sender's newest final block. At least `dedupWindow` transactions follow `block`, up to and including `head`. A
-   * node that starts at `block` thus gets all the recent transactions that it needs to detect duplicates.
+   * The sender's newest final block. The blocks after `block`, up to and including `head`, hold at least `dedupWindow`
+   * transactions. A node that starts at `block` thus gets all the transactions that it needs to detect duplicates.
    */
   readonly head: CertifiedHeader;
   readonly block: RangeBlock;

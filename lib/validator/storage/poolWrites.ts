@@ -32,9 +32,8 @@ export interface Submitted {
    */
   readonly places: ReadonlyMap<TxId, TxPlace | null>;
   /**
-   * The genesis, whose parameters give the size of the deduplication window. The size matters only for a submitted
-   * transaction that is final. This field is therefore null unless a submitted transaction was found in the log, or the
-   * same write also stores final blocks.
+   * The genesis, which gives the size of the deduplication window. Only a final submission needs that size. The field
+   * is therefore set only if a submission was found in the log, or if the same write also stores final blocks.
    */
   readonly signedGenesis: SignedGenesis | null;
 }

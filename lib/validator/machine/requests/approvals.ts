@@ -20,9 +20,8 @@ export function repeatApproval(context: Context, { id, approvals }: OpenChange, 
 
 /**
  * Submits the change if it has enough approvals, and returns its transaction ID; otherwise returns null. A change needs
- * approvals from a quorum (q of the n validators). At least 2q − n of the approvals must come from an operator's
- * decision (`vouched`) instead of being automatic. 2q − n is the smallest number of faulty validators that could fork
- * the chain.
+ * approvals from a quorum. At least {@link vouchersNeeded} of them must be `vouched`: decided by an operator, not
+ * automatic.
  */
 export function submitIfApproved(context: Context, open: OpenChange, saltBytes?: number): TxId | null {
   const { table } = context.node;

@@ -39,9 +39,8 @@ export interface Admission {
    */
   awaited: number;
   /**
-   * The height that the tip jumped to when sync last skipped blocks (P22). If a store lookup began before that jump,
-   * the node repeats the lookup, because the first result may miss transactions that became final in the skipped
-   * blocks.
+   * The tip's height just after sync last skipped blocks (P22). The node repeats any store lookup that began before the
+   * skip, because that lookup may have missed transactions in the skipped blocks.
    */
   skippedTo: Height;
   /** The number of store writes in progress. */
@@ -49,10 +48,7 @@ export interface Admission {
   readonly writeRate: TokenBucket;
   /** The earliest time at which the next write may begin (pacing.ts); null if the write may begin immediately. */
   nextWriteMs: number | null;
-  /**
-   * The time since which this node's own mempool queue (lane) has had no room for the next transaction; null if the
-   * queue has room.
-   */
+  /** The time at which the next transaction first failed to fit into this node's own mempool queue; null if it fits. */
   fullSinceMs: number | null;
   /** The time at which the `admission` timer is due; null if that timer is not running. */
   wakeMs: number | null;
@@ -81,12 +77,9 @@ export interface Request {
   open: number;
   isLookedUp: boolean;
   /**
-   * True if the node knows whether the client's first attempt became final. Used only if this request is a retry
-   * (`retryFrom` is set).
-   *
-   * The node knows the outcome if it has searched every log entry from index `retryFrom` on for the request's
-   * transactions. It searches the existing entries with one store lookup, and then each new block as the block becomes
-   * final.
+   * For a retry: true if the node knows whether the client's first attempt became final. The node knows this if it has
+   * checked every log entry from index `retryFrom` on. One store lookup checks the existing entries, and the node then
+   * checks each new final block.
    */
   isCovered: boolean;
 }
@@ -97,9 +90,8 @@ export interface Entry {
   readonly id: TxId;
   readonly tx: Transaction;
   /**
-   * The log index at which this same transaction last became final, if that was long ago; otherwise -1. "Long ago"
-   * means before the deduplication window, the newest part of the log, in which duplicates are refused. A client may
-   * submit such an old transaction again.
+   * The log index of an old final copy of this transaction; -1 if there is none. A copy is old once it has left the
+   * deduplication window, and a client may then submit the transaction again.
    */
   oldIndex: number;
   isFinal: boolean;

@@ -37,9 +37,8 @@ const FIRST_SEATS = 4;
  */
 const ROUND_SHARE = 0.4;
 /**
- * The factor by which the per-block transaction limit grows after a block that reached the limit is finalized in time.
- * The factor is small because raising the limit adds load in two ways. Blocks get larger, and the node accepts more
- * client transactions, since its cap on pending transactions is a multiple of the per-block limit
+ * The factor by which the block size limit grows when a full block is finalized in time. The factor is small, because a
+ * higher limit adds load in two ways: blocks get larger, and the node accepts more pending transactions
  * (mempool/transactions.ts).
  */
 const GROWTH = 1.2;
@@ -103,8 +102,8 @@ export const txsNow = ({ table, blocks, core: { current } }: Sizing): number =>
 
 /**
  * Returns the maximum size in bytes of a block in the current round. The limit always allows one transaction of the
- * maximum size. Until a round fails at this height, it allows one maximum-size transaction from each node that has
- * transactions pending (at most n). Each node uploads over its own link, so these transactions travel in parallel.
+ * maximum size. Until a round fails at this height, the limit allows one such transaction per node with pending
+ * transactions, up to n. These transactions travel in parallel, because each node uploads over its own link.
  */
 export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   const { table, core, pool } = node;
@@ -112,10 +111,9 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   const txs = txsNow(node);
   if (txs >= maxBlockTxs) return maxBlockBytes;
   const failed = roundInEra(core.current.round) - core.current.leaderless;
-  // `assumed` raises the byte limit on tables with long rounds, which have time to send more data. It is a number of
-  // transactions: the initial limit (`first`) for each second of `roundMs`, halved for each failed round. The byte
-  // limit below uses the larger of `txs` and `assumed`. If slow blocks have already pushed `txsMax` below `first`, the
-  // table is known to be slow, and `assumed` is 0.
+  // Raise the byte limit at a table with long rounds, which has time to send more data. `assumed` allows `first`
+  // transactions per second of `roundMs`, and halves with each failed round. A table whose `txsMax` has fallen below
+  // `first` is known to be slow, and gets no raise.
   const first = firstSize(table);
   const assumed = node.blocks.txsMax < first ? 0 : Math.floor((first * table.params.roundMs) / 1_000 / 2 ** failed);
   const largest = maxTxBytes + BYTES_PER_TX;
@@ -193,10 +191,9 @@ function noteSmallBlock({ table, bySeat }: Sizing, proposer: Seat, tookMs: numbe
 }
 
 /**
- * Returns the usual time to finalize a small block. The node keeps one estimate per proposer, ignores the f highest
- * estimates, and returns the highest of the rest. Up to f proposers may be faulty, and may inflate their estimates by
- * delaying small blocks. One shared average would be unsafe, because under load only faulty proposers make small
- * blocks.
+ * Returns the usual time to finalize a small block. Ignores the f highest estimates, because faulty proposers can
+ * delay their blocks, and returns the highest of the rest. Each proposer needs its own estimate: under load only faulty
+ * proposers make small blocks, so they would control a shared average.
  */
 const smallBlockMs = ({ table, bySeat }: Sizing): number =>
   [...bySeat.smallBlockMs.values()].sort((a, b) => b - a)[table.f] ?? 0;
@@ -206,20 +203,18 @@ function shrink(node: Sizing, slow: SlowBlock): void {
   const fitting = node.table.f === 0 ? slow.fitting : fittingWithoutAnyOne(blocks);
   const isConfirmed = fitting < node.blocks.txsMax;
   if (isConfirmed) node.blocks.txsMax = fitting;
-  // The slow blocks do not prove that the limit is too high, because one faulty leader may have delayed them all. On
-  // the first slow block, lower the limit slightly (by at most the factor `GROWTH`). On later ones, leave it unchanged.
+  // The cut is not confirmed: one faulty leader may have delayed all the slow blocks. Lower the limit only for the
+  // first slow block, and at most by the factor `GROWTH`.
   else if (blocks.length === 1) node.blocks.txsMax = Math.max(slow.fitting, Math.ceil(node.blocks.txsMax / GROWTH));
-  // After a confirmed cut of the limit, forget the older slow blocks, but keep the newest. If the list were emptied,
-  // the next slow block would count as the first one again. A single faulty leader could then trigger the slight
-  // reduction above once more.
+  // After a confirmed cut, keep only the newest slow block. Do not empty the list: the next slow block would then count
+  // as the first, and one faulty leader could lower the limit again.
   node.bySeat.slowBlocks = isConfirmed ? [{ ...slow, fitting: node.blocks.txsMax }] : blocks;
 }
 
 /**
- * Returns a block size limit that one faulty validator cannot force down. Each slow block suggests a limit (`fitting`),
- * but a faulty leader may have delayed its blocks on purpose. For each leader in turn, the function ignores that
- * leader's blocks, and takes the lowest limit that the remaining blocks suggest. It returns the highest of these
- * results, which is infinity if one validator led all the blocks.
+ * Returns a block size limit that one faulty validator cannot force down. For each leader, computes the lowest
+ * `fitting` among the blocks that it did not lead. Returns the highest of these values, which is infinity if one
+ * validator led all the blocks.
  */
 function fittingWithoutAnyOne(blocks: readonly SlowBlock[]): number {
   const without = (seat: Seat): number =>

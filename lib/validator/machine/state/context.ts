@@ -70,9 +70,8 @@ export interface Hold {
   readonly from: Height;
   readonly reason: string;
   /**
-   * How the pruning code learns that `from` has risen, and that it may therefore prune more blocks. If true, the
-   * feature signals each rise by setting `joining.mayPruneMore`. If false, the pruning code must poll the feature's
-   * `keepFrom` hook.
+   * True if the feature sets `joining.mayPruneMore` whenever `from` rises. Otherwise the pruning code must poll the
+   * feature's `keepFrom` hook to learn that it may prune more blocks.
    */
   readonly isReported: boolean;
 }

@@ -55,9 +55,9 @@ export async function readTold(reader: Reader): Promise<Told> {
 }
 
 /**
- * Returns false if a validator has used the database without the journal since `mark` was stored. Such a validator
- * never updates `mark`, but it changes the database in two ways that this function detects. It appends blocks, which
- * moves the tip. And before it votes, it clears `forgot`, the flag that says votes may be missing.
+ * True if the database's tip and its flag `forgot` still match `mark`. A mismatch shows that a validator has used the
+ * database without the journal. Such a validator never updates `mark`, but it appends blocks, and it clears the flag
+ * before it votes.
  */
 export const isUntouched = ({ forgot, tip }: Told, mark: JournalMark): boolean =>
   forgot === isSaidForgotten(mark) && tip === mark.tip;
@@ -73,9 +73,8 @@ export function markAfter(mark: JournalMark, changes: readonly Change[]): Journa
 }
 
 /**
- * Returns `changes` plus two more: one stores `mark`, and the other sets or clears the database flag `forgot`. If a
- * validator opens the database without the journal, that flag warns it that votes may be missing. The flag is set if
- * the journal may hold newer changes (`mark.ahead`), or if votes may be missing even with the journal (`mark.forgot`).
+ * Returns `changes` plus two more: one stores `mark`, and the other sets or clears the database flag `forgot`. The flag
+ * is set if `mark.ahead` or `mark.forgot` is true. It warns a validator without the journal that votes may be missing.
  */
 export const marked = (changes: readonly Change[], mark: JournalMark): readonly Change[] => [
   ...changes.filter((change) => !isForgot(change)),
