@@ -31,8 +31,9 @@ export function sha256(bytes: Uint8Array): Bytes {
 
 /**
  * Returns the 32-byte SHA-256 of the ASCII tag followed by the parts, without delimiters. Two rules keep the input
- * unambiguous: each purpose has its own tag, which is not a prefix of any other tag; and each part has a fixed length
- * or encodes its own length.
+ * unambiguous:
+ * - Each purpose has its own tag, and no tag is a prefix of another.
+ * - Each part has a fixed length, or encodes its own length.
  */
 export function taggedHash(tag: string, ...parts: readonly Uint8Array[]): Bytes {
   return sha256(concatBytes(ascii(tag), ...parts));

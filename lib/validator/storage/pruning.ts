@@ -87,8 +87,8 @@ async function nextKept(reader: Reader, before: Kept, height: Height): Promise<K
   let kept: Kept | null = null;
   for (const { key, value } of entries) {
     const block = open("blocks", key, blockRecord, value);
-    // A damaged block cannot become the start of the stored history, because its log position is in its unreadable
-    // header. Try the next block. The damaged block is pruned once the history begins after it.
+    // Skip a damaged block. It cannot become the start of the stored history, because its log position is unreadable.
+    // The block is pruned once a later block becomes the start.
     if (typeof block !== "object") continue;
     const next = keptFrom(block.header);
     if (next.height > height) break;

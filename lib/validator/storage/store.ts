@@ -88,8 +88,8 @@ export interface Store {
   missing(): Promise<Span | null>;
   /**
    * Backfills consecutive blocks that the node skipped. Leaves out any block whose height has meanwhile been pruned.
-   * @param whole heights whose blocks will all be stored once this write is done, or null. The store uses this span to
-   *   shrink the span of heights that await backfill (`missing()`).
+   * @param whole a span of heights that will lack no block after this write, or null. The store uses it to shrink the
+   *   span that `missing()` returns.
    */
   fill(blocks: readonly FinalBlock[], whole: Span | null): Promise<void>;
   /**

@@ -1,7 +1,7 @@
 /**
- * Inspects a node's database in this browser (a stored seat). Reports the node's role, its network (table), the rights
- * of its key, and the size of the database. These reads take no lock and write nothing, so they are safe while the node
- * is running.
+ * Inspects a stored seat, which is a node's database in this browser. Reports the node's role, its table, the rights of
+ * its key, and the size of the database. These reads take no lock and write nothing, so they are safe while the node is
+ * running.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
@@ -91,9 +91,10 @@ async function submissionsIn(engine: Engine, journal: JournalContents): Promise<
 }
 
 /**
- * P31: true if this record of pending transactions is damaged, or holds a transaction that adds `signingKey` to the
- * validator set. A node that asks for a seat stores that transaction before sending it. The transaction can still
- * become final after the node's tab has closed, so the key may have a seat that the stored chain does not show.
+ * P31: true if this record of pending transactions may give `signingKey` a seat. That is the case if the record is
+ * damaged, or if one of its transactions adds the key to the validator set. A newcomer stores such a transaction before
+ * sending it. The transaction may have become final after the newcomer's tab closed, so the stored chain may not show
+ * the seat.
  */
 function maySeat(signingKey: PublicKey, { key, value }: Entry): boolean {
   const entries = open("pool", key, poolRecord, value);

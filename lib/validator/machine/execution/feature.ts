@@ -32,9 +32,9 @@ function noteCaughtUp({ node, now }: Context, { height: before }: Handled): void
   const { execution, core, table } = node;
   if (execution === undefined || execution.hasCaughtUp) return;
   const waitMs = isProvenBehind(node) ? null : waitMsOf(node);
-  // Restart the wait (`quietSinceMs`) if this input has advanced the tip by many blocks, or past a validator set
-  // change. Such a jump shows that the node was behind. It may be the only sign, because a node that has missed a
-  // validator set change cannot verify the certificates of later blocks (P33).
+  // Restart the wait if this input has moved the tip by many blocks, or past a validator set change. Such a jump shows
+  // that the node was behind. The node may have had no other proof, because it cannot verify certificates from a
+  // validator set that it does not know yet (P33).
   const hasLeapt = core.tip.height > before + LAG_MAX || table.from > before + 1;
   if (waitMs === null || hasLeapt) execution.quietSinceMs = null;
   if (waitMs === null) return;
@@ -42,8 +42,8 @@ function noteCaughtUp({ node, now }: Context, { height: before }: Handled): void
   if (now.monotonicMs < execution.quietSinceMs + waitMs) return;
   execution.hasCaughtUp = true;
   execution.quietSinceMs = null;
-  // Restore the default of `farBehind`, the lag in blocks above which sync skips block bodies. `skipIfLong` may have
-  // lowered the value to speed up the first sync. Now that the node has caught up, the executor needs the bodies.
+  // Restore the default of `farBehind`, because the executor now needs the block bodies. Sync skips the bodies when the
+  // node lags by more than `farBehind` blocks. `skipIfLong` may have lowered that limit to speed up the first sync.
   if (node.sync.farBehind === SKIPPING_BLOCKS) node.sync.farBehind = FAR_BEHIND;
 }
 
@@ -91,9 +91,9 @@ export const EXECUTION: Feature = {
 };
 
 /**
- * Records a progress report from the executor. Returns true if the report changes `settledFrom`, which shows the newest
- * validator set that the L1 bridge has been handed over to. The caller must then review the seat requests, because this
- * validator approves no validator set change until the bridge has caught up with the current set.
+ * Records a progress report from the executor. Returns true if `settledFrom` has changed, which means that the L1
+ * bridge may have caught up with the current validator set. The caller must then review the seat requests, because this
+ * validator approves no set change while the bridge is behind.
  */
 export function onExecuted(
   { execution, joining, seating }: NodeState,

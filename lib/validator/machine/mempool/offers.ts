@@ -1,8 +1,7 @@
 /**
- * P19: lets a validator send a few small transactions only to the round's proposer, instead of broadcasting them. The
- * proposer passes them on. This applies at a large table whose validators have low latency to each other and are short
- * of CPU time. If all n validators broadcast, their transactions would take about n² messages per round, while the
- * votes take only about 4n.
+ * P19: lets a validator send a few small transactions only to the round's proposer, which passes them on. This saves
+ * messages: broadcasts by all n validators would take about n² per round, while the votes take only about 4n. A
+ * validator does this only if the table is large, most of its links have low latency, and its CPUs are busy.
  */
 import { proposerOf } from "@/lib/protocol/chain/delegation";
 import type { TxId } from "@/lib/protocol/chain/ids";

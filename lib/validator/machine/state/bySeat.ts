@@ -12,10 +12,9 @@ export interface BySeat {
   /** P31: the latest invitation from each validator: maps the inviter's seat to the seat that it offers. */
   readonly invitations: Map<Seat, Seat>;
   /**
-   * P36: the first height that each validator has reported in a Status message since this node started. Recorded only
-   * while this node is unsure whether its key has voted before (`seating.mayHaveVoted`). Once the node has synced up to
-   * the heights that a quorum reported, it has seen every earlier block that could have given its key a seat
-   * (requests/standIn.ts).
+   * P36: the first height that each validator has reported in a Status since this node started. Recorded only while the
+   * node is unsure whether its key has voted before (`seating.mayHaveVoted`). To find out, the node syncs up to the
+   * heights that a quorum has reported. It has then seen every block that could have given its key a seat.
    */
   readonly reported: Map<Seat, Height>;
   /**

@@ -88,9 +88,10 @@ export interface NodeState {
   /** The moving average of the timer lag, which is the time by which timers fire late (gatherTime.ts). */
   latenessMs: number;
   /**
-   * P18: the validators that were caught double signing, by signing key. `heights` lists the heights for which this
-   * node has stored evidence. The node stores only a limited amount of evidence per key, and beyond that limit only
-   * reports the evidence. `countedAt` is the last height that it reported without storing.
+   * P18: the validators that were caught double signing, by signing key. The node stores only a limited amount of
+   * evidence per key. It reports further evidence without storing it.
+   * - `heights`: the heights of the stored evidence.
+   * - `countedAt`: the height of the last evidence that was only reported.
    */
   readonly accused: Map<PublicKey, { readonly heights: Set<Height>; countedAt: Height }>;
   readonly seating: SeatingState;
@@ -135,9 +136,9 @@ export interface MempoolState {
    */
   readonly early: Early;
   /**
-   * A node that has just started makes submissions wait, until this time at the latest. The node may be about to skip
-   * ahead to a recent block, and a skip drops every transaction that the node has accepted (mempool/hold.ts). Null once
-   * the wait has ended. Also null on tables that never forget old transaction IDs (no deduplication window).
+   * When the hold on submissions times out (mempool/hold.ts). A node that has just started defers submissions, because
+   * it may soon skip ahead to a recent block. A skip expires every transaction that the node has accepted. Null if the
+   * hold has ended, or if the table has no deduplication window.
    */
   holdUntilMs: number | null;
   /** The IDs of the client transactions that this node has most recently dropped as expired, oldest first (P19). */
@@ -162,8 +163,8 @@ export interface MempoolState {
 /** The finalized blocks that the node is downloading. Owned by `sync/`. */
 export interface CatchUpState {
   /**
-   * The blocks that lead to the checkpoint, if the checkpoint was above the tip when the node started. Null otherwise,
-   * and once the node has stored all of these blocks.
+   * The blocks that lead to the checkpoint. Present only if the node started below the checkpoint, and has not yet
+   * stored all of these blocks.
    */
   ancestry: Ancestry | null;
   /** The synced range of blocks that is being verified and stored. Only one range is processed at a time. */
@@ -179,15 +180,14 @@ export interface CatchUpState {
 /** The latest finalized blocks, and the state of their writes to the store. Owned by `sync/finalize.ts`. */
 export interface FinalizedState {
   /**
-   * The height that the tip had when this node was last up to date, meaning not catching up by sync. Former validators
-   * can still sign a conflicting block for an old height. If such a block is at or below `settledHeight`, the node
-   * ignores the block instead of halting on a fork (P34).
+   * P34: the tip's height when this node was last fully synced. Former validators can still sign a conflicting block
+   * for an old height. Up to `settledHeight`, such a block halts the node only if more than f of its signers are
+   * current validators (`isByFormerOwners`).
    */
   settledHeight: Height;
   /**
-   * The finalized blocks that are being written to disk, and that the next height waits for; null if there are none.
-   * The tip advances only when the write ends. Until then the node applies no other finalized blocks, because it would
-   * append them to the old tip.
+   * The finalized blocks whose write to disk must end before the next height begins; null if there are none. During the
+   * write, the node applies no other finalized blocks, because the tip has not advanced yet.
    */
   writing: Writing | null;
   /** Finalized blocks that are being written in the background. */
@@ -213,8 +213,8 @@ export interface Neighbour {
    */
   provenKey: PublicKey | null;
   /**
-   * The peer's last standing (the message that announces its operator's requests), and the IDs of the motions in that
-   * standing (P41).
+   * P41: the last message in which the peer announced its operator's requests. `motionIds` has the IDs of the motions
+   * in that message.
    */
   standing?: Standing;
   motionIds?: readonly string[];
@@ -281,12 +281,11 @@ export interface Neighbour {
 export const AHEAD_PER_PEER_MAX = 64;
 /**
  * The maximum number of store lookups in progress for one peer (P23). This node looks up each new transaction from a
- * peer to check whether it is already finalized. At the limit, further transactions from that peer are not added to the
- * mempool. They are not lost, because pending transactions are announced again periodically.
+ * peer, to check whether it is already final. At the limit, the node drops that peer's further transactions. They are
+ * not lost, because pending transactions are announced again periodically.
  *
- * A large lookup counts as several: 1, plus 1 for every 32 KiB of its IDs and transactions. The limit thus allows 16
- * MiB of transactions. That much is needed because one node can have 16 MiB of its own transactions pending, and a
- * validator that reconnects requests all of them at once.
+ * A lookup counts as 1, plus 1 for every 32 KiB of its IDs and transactions. The limit thus allows about 16 MiB. One
+ * peer can have that much pending, and a validator that reconnects requests it all at once.
  */
 export const LOOK_UPS_PER_PEER_MAX = 512;
 /** How many IDs of finalized blocks are held in memory (`recentIds`). */
