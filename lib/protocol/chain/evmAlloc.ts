@@ -47,8 +47,8 @@ function validateAlloc(alloc: Alloc): string | undefined {
     if (address <= (alloc[at - 1]?.address ?? "")) return `got the account 0x${address} twice or out of order`;
     if (code.length > CODE_BYTES_MAX)
       return `got ${code.length} bytes of code for 0x${address}, want at most ${CODE_BYTES_MAX}`;
-    // Refuse an account that has storage but no code, because the EVM engine cannot delete storage. A contract could
-    // later be created at this address and then self-destruct, and the engine would have to delete this storage.
+    // Refuse an account that has storage but no code. A contract could later be created at this address and
+    // self-destruct. That would require deleting the storage, which the EVM engine cannot do.
     if (code.length === 0 && storage.length > 0)
       return `got storage without code for 0x${address}, want both or only code`;
     const repeated = storage.find(({ slot }, place) => slot <= (storage[place - 1]?.slot ?? ""));

@@ -27,7 +27,7 @@ import {
 import { VRF_PROOF_BYTES } from "./seed";
 
 export interface Header {
-  /** The header's version, present only if it is 3. Headers of versions 1 and 2 have no such field, also in JSON. */
+  /** Present only in a header of version 3. Headers of versions 1 and 2 omit the field, in JSON too. */
   readonly version?: 3 | undefined;
   readonly height: Height;
   /** The round in which the block was first proposed. It does not change if the block is re-proposed later. */

@@ -41,9 +41,9 @@ export function validateLogPart({ filled, ids }: LogPart, from: Height, until: H
 }
 
 /**
- * Clamps the heights so that they ascend and lie in [from, until). A node calls this before it sends the list to a
- * peer. For blocks that the node has not downloaded yet, the heights are another peer's unverified claims, and may be
- * out of order. If the node passed them on unchanged, the receiver would blame the node.
+ * Clamps the heights so that they ascend and lie in [from, until). A node calls this before it sends the list, because
+ * the receiver would blame the node for heights that are out of order. Such heights can occur for blocks that are not
+ * backfilled yet, where the node has only another peer's unverified claims.
  */
 export function inOrder(filled: readonly Filled[], from: Height, until: Height): Filled[] {
   const ordered: { height: Height; count: number }[] = [];

@@ -50,9 +50,8 @@ export function step(state: State, input: Input, now: Instant, table: ChainConfi
   if (state.mode.type === "stopped") return { state, effects: [] };
   const context = beginStep(state, now, table);
   apply(context, input);
-  // The previous step ran the voting rules (`settle`) until none applied. So after a message, the rules need to run
-  // again only if the message has changed state that they read. Most messages change no such state, because they
-  // are votes that do not yet complete a quorum.
+  // After a message, run the voting rules only if their inputs have changed. The previous step already ran the rules
+  // until none applied. Most messages leave those inputs unchanged, because they are votes that complete no quorum.
   if (input.type !== "message" || context.isDecisive) settle(context);
   return { state: context.state, effects: context.effects };
 }

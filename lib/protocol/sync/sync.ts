@@ -33,9 +33,8 @@ export interface Sync extends Reach, Coverage {
   /** The size and duration of each peer's last large response, from which sync estimates the peer's bandwidth. */
   readonly transfers: Map<PeerId, Transfer>;
   /**
-   * The block that sync has most recently put off requesting, and since when. If the node lacks only the transactions
-   * of one final block, and they are already arriving through the mempool, sync waits instead of downloading them
-   * twice.
+   * The height of the last block whose download sync postponed, and the time at which the wait began. Sync waits while
+   * the block's transactions are arriving through the mempool, to avoid downloading them twice.
    */
   postponed: { readonly height: Height; readonly sinceMs: number } | null;
   readonly banned: Set<PeerId>;
@@ -44,10 +43,7 @@ export interface Sync extends Reach, Coverage {
    * prove them yet.
    */
   readonly empty: Map<PeerId, number>;
-  /**
-   * The height of a block that no peer could send whole, or 0. From this height on, sync asks the peers only for the
-   * blocks' transaction IDs (an outline).
-   */
+  /** The height of a block that no peer could send whole, or 0. Sync requests an outline that starts at this height. */
   lacked: Height;
   /** The next block that this node needs, and when the node first noticed that a peer lacks it. See `noteLack`. */
   refused?: { readonly height: Height; readonly sinceMs: number };
@@ -58,10 +54,9 @@ export interface Sync extends Reach, Coverage {
   /** How many validator set changes this node has applied since a peer proved the height `goal`. See `ageGoal`. */
   goalAge: number;
   /**
-   * P43: the newest era that this node knows of. Operators can restart a stuck table (a revival), and may have to
-   * discard final blocks to do so. Such a revival jumps to a new range of round numbers, called an era. The node learns
-   * the new era from the revival or from a certificate. Sync ignores certificates of older eras when it sets `goal`,
-   * because their blocks may have been discarded.
+   * P43: the newest era that this node has learned from a revival or a certificate. An era is a range of round numbers.
+   * A revival that may discard final blocks starts a new era. Certificates of older eras do not raise `goal`, because
+   * their blocks may have been discarded.
    */
   era: number;
   /** How long a response may take before another peer is asked. */
@@ -70,7 +65,9 @@ export interface Sync extends Reach, Coverage {
   newest: Newest | null;
 }
 
-/** The state of the request for the chain's newest blocks, which a node that is far behind shows first (newest.ts). */
+/**
+ * The state of the request for the newest blocks. A node that is far behind fetches them first, for its UI (newest.ts).
+ */
 export interface Newest {
   /** The first height of the last request. */
   readonly from: Height;
@@ -102,9 +99,8 @@ const SAMPLE_BLOCKS = { first: 4, most: 64 };
  */
 const LATENCY_MAX_MS = 2_000;
 /**
- * The minimum time before a response counts as lost, and its peer may be asked again. The time can be long because
- * losses are rare: links are reliable, so only a restart or a full buffer loses a response. The value is long enough to
- * send the largest range at 0.7 Mbit/s.
+ * The minimum time before a response counts as lost. Its peer may then be asked again. The time is enough to send the
+ * largest range at 0.7 Mbit/s. A long wait costs little, because only a restart or a full buffer loses a response.
  */
 const LOST_MIN_MS = 20_000;
 
@@ -130,9 +126,8 @@ export const createSync = (reach: Reach = { landmark: 0, wholeUntil: IN_ORDER })
 });
 
 /**
- * P43: records that the table has entered a later era. An era is a range of round numbers, and a new era begins when
- * operators restart a stuck table and may have discarded final blocks. The heights that peers have proven so far may
- * refer to discarded blocks, so this function forgets them.
+ * P43: records that the table has entered a later era (see {@link Sync.era}). Forgets the heights that peers have
+ * proven so far, because the revival that began the era may have discarded those blocks.
  */
 export function noteEra(sync: Sync, era: number, tipHeight: Height): void {
   if (era <= sync.era) return;
@@ -148,13 +143,12 @@ export function noteHead(sync: Sync, peer: PeerId, height: Height): void {
 }
 
 /**
- * P34: counts validator set changes, and gives up the sync target (`goal`) once its certificate is too old to trust.
- * Returns true if it has lowered `goal`.
+ * P34: counts validator set changes, and resets `goal` and `era` after `changesMax` changes. The certificate that
+ * proved them is then too old to trust, because all of its honest signers may have left the set. Returns true if `goal`
+ * was lowered.
  *
- * The certificate is too old after `changesMax` changes, because all of its honest signers may have left the set by
- * then. `goal` falls back to the tip or the checkpoint, whichever is higher. The certificate may also have raised `era`
- * (the newest known range of round numbers), so `era` falls back to the tip's era. A peer can raise both again with a
- * new certificate.
+ * `goal` falls back to the tip or the checkpoint, whichever is higher. `era` falls back to the tip's era. A peer can
+ * raise both again with a new certificate.
  * @param tip the certificate of the newest final block
  */
 export function ageGoal(
@@ -199,11 +193,11 @@ export function dropPeer(sync: Sync, peer: PeerId): void {
 }
 
 /**
- * Stops waiting for a peer's response that may be lost, because the peer has restarted or this node was disconnected. A
- * late response is still accepted.
+ * Stops waiting for a peer's response. The response may be lost, because the peer has restarted or this node was
+ * disconnected. A late response is still accepted.
  *
- * Also ranks the peer last for future requests. If the peer kept its rank, it could stall the sync: it would feign a
- * restart after each request, and then be the first to be asked again.
+ * Also ranks the peer last for future requests. Otherwise the peer could stall sync by feigning a restart after each
+ * request.
  */
 export function forgetRequest(sync: Sync, peer: PeerId, nowMs: number): void {
   const request = sync.requests.get(peer);
@@ -246,9 +240,9 @@ export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: 
   const held = sync.ranges.get(range.from);
   if (count === 0) {
     sync.empty.set(peer, request.askedAtMs);
-    // The peer sent no blocks. A longer request may succeed: a response must end with a block that has a certificate,
-    // and the peer may have a certificate only for a later block. But a request never extends into a range that is
-    // already downloaded. So drop the downloaded range that follows the requested blocks.
+    // Drop the downloaded range that follows the requested blocks, so that the next request can extend into its
+    // heights. The peer sent no blocks, but a longer request may succeed. A response must end with a certified block,
+    // and the peer may have a certificate only for a later block.
     sync.ranges.delete(request.from + request.count);
   } else if (held === undefined || count > countIn(held.range)) sync.ranges.set(range.from, { peer, range });
   if (range.type === "range" && count > 0 && request.count > RANGE_BLOCKS_MAX)
@@ -333,18 +327,17 @@ export function requestsDue(sync: Sync, tipHeight: Height, nowMs: number, applie
 }
 
 /**
- * Switches to requesting an outline (transaction IDs instead of whole blocks) if every peer has responded that it lacks
- * the next block. The peers may have skipped that block themselves, and have only its transaction IDs. Without this
- * switch, this node could wait for the block forever, even if the other validators need its vote for a quorum.
+ * Switches to requesting an outline if every peer has responded that it lacks the next block. The peers may have
+ * skipped that block too, and have only its transaction IDs. Without the switch, this node could wait forever, while
+ * the other validators may need its vote for a quorum.
  */
 function noteLack(sync: Sync, next: Height, nowMs: number): void {
   const { heads, requests, ranges, empty, lacked, wholeUntil } = sync;
   if (lacked === next || wholeUntil === IN_ORDER || empty.size === 0 || heads.size === 0) return;
   if (sync.refused?.height !== next) sync.refused = { height: next, sinceMs: nowMs };
   const isLacked = [...heads.keys()].every((peer) => empty.has(peer) || sync.sending.has(peer));
-  // Decide whether to give up on getting block `next` whole. Normally, give up only when every peer lacks the block and
-  // no request is open. But a peer that keeps reconnecting always has an open request. So also give up once `2 *
-  // TIMEOUT_MAX_MS` has passed since the first peer said that it lacks the block.
+  // Switch to an outline when every peer lacks the block and no request is open. Also switch if the first empty
+  // response is `2 * TIMEOUT_MAX_MS` old, because a peer that keeps reconnecting always has an open request.
   if (!(isLacked && requests.size + ranges.size === 0) && nowMs - sync.refused.sinceMs < 2 * TIMEOUT_MAX_MS) return;
   for (const peer of [...requests.keys()]) forgetRequest(sync, peer, nowMs);
   sync.lacked = next;
@@ -390,9 +383,9 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   const asked = [...requests.values()].filter(({ from, count }) => holdsNext(from, count));
   const [first, latest] = [asked[0], asked.at(-1)];
   if (first === undefined || latest === undefined) return null;
-  // Wait before sending a duplicate request. The delay grows with the quickest peer's response time, because if even
-  // that peer is slow, this node's own link is probably the bottleneck. From the third duplicate request on, the delay
-  // doubles each time, so that the duplicates do not congest that link.
+  // Wait before sending a duplicate request, so that duplicates do not congest this node's own link. The delay grows
+  // with the quickest peer's response time. If even that peer is slow, the link is probably the bottleneck. From the
+  // third duplicate on, the delay doubles each time.
   const usualMs = Math.max(SECOND_ASKED_MIN_MS, Math.min(timeoutMs / 2, 2 * Math.min(...paces.values())));
   const waitedMs = nowMs - latest.askedAtMs;
   if (waitedMs < doubled(usualMs, Number.POSITIVE_INFINITY, Math.max(0, asked.length - 2))) return null;
@@ -405,16 +398,13 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   if (to === undefined) return null;
   const count = first.from + first.count - next;
   const sample = Math.min(count, SAMPLE_BLOCKS.most, Math.max(SAMPLE_BLOCKS.first, next - first.from));
-  // Guess whether the late peer is still sending its response. If so, the second peer may be asked for only a few
-  // blocks, to avoid downloading the whole range twice. The guess is yes if the late peer has delivered a large
-  // response before, or is not marked as failed. (`putLast` marks a failed peer with a pace of at least
-  // `TIMEOUT_MAX_MS`.)
+  // The late peer may still be sending if it has delivered a large response before, or if `putLast` has not ranked it
+  // last. A full request to the second peer could then download the range twice.
   const mayBeSending = [...requests].some(
     ([peer, request]) => request === first && (transfers.has(peer) || (paces.get(peer) ?? 0) < TIMEOUT_MAX_MS),
   );
-  // `isSample` means that the second peer is asked for only a few blocks. Never do that if the late request is for an
-  // outline (the transaction IDs of more than `RANGE_BLOCKS_MAX` blocks). The few blocks would advance the tip, and an
-  // outline is useless unless it starts right after the tip.
+  // A sample has only a few blocks, and an outline has more than `RANGE_BLOCKS_MAX`. Never request a sample while an
+  // outline is late. The sample would advance the tip, and an outline is useless unless it starts right after the tip.
   const isSample = mayBeSending && (to !== quicker || !transfers.has(to)) && first.count <= RANGE_BLOCKS_MAX;
   if (to !== quicker && first.count > RANGE_BLOCKS_MAX) return null;
   return askPeer(sync, to, { from: next, count: isSample ? sample : count }, nowMs);

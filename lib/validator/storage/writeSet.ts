@@ -65,12 +65,9 @@ export interface WriteSet {
    * `first` is the log position of the first ID.
    */
   readonly logged: readonly { readonly first: number; readonly part: LogPart }[];
-  /**
-   * Where the stored history restarts if the node jumps ahead to a recent final block (an anchor). The list has one
-   * item per jump, and is usually empty.
-   */
+  /** The new start of the stored history, for each jump ahead to a recent final block (an anchor). Usually empty. */
   readonly anchors: readonly Kept[];
-  /** The heights below which the batches ask to prune history. Pruning starts after the database transaction has committed. */
+  /** For each request to prune, the first height to keep. Pruning starts after the database transaction commits. */
   readonly prunes: readonly Height[];
 }
 
@@ -121,9 +118,9 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
     promisedAttempt: reads.promisedAttempt,
     signedGenesis: reads.signedGenesis,
     tip,
-    // If the stored vote floor is damaged, report every vote record (slot) as damaged, so that no vote is accepted. The
-    // floor is the lowest height at which the validator may sign, and the slots below it have been deleted. Without the
-    // floor, an empty slot therefore does not prove that the validator has not voted.
+    // If the stored vote floor is damaged, report every slot as damaged, so that the store accepts no vote. A slot is
+    // the record of one vote. The slots below the floor have been deleted, so without the floor an empty slot does not
+    // prove that the validator has not voted.
     slot: (slot: Slot) => (hasFloor ? writes.slots.get(slotKey(slot)) : "damaged"),
     fillSlot(message) {
       const key = slotKey(slotOf(message));
@@ -249,7 +246,7 @@ function log({ changes, logged, pool }: OpenWriteSet, first: number, part: LogPa
   pool.settle(first, part);
 }
 
-/** Deletes the certificates or candidate blocks at heights up to and including `through`, which are decided. */
+/** Deletes the certificates or candidate blocks of the decided heights, up to and including `through`. */
 function forget(changes: Change[], table: TableName, keys: Set<string>, through: Height): void {
   const old = [...keys].filter((key) => numberOf(key) <= through);
   if (old.length > 0) changes.push(remove(table, between(Math.min(...old.map(numberOf)), through + 1)));

@@ -23,10 +23,9 @@ export function onTurnedAway(node: NodeState, nowMs: number, atMs?: number): voi
 /**
  * Returns the keys that may read the chain, or undefined if every peer may read.
  *
- * The result is an empty list if this node knows of no `readers` parameter, but a validator has refused to let it read.
- * The table has then probably added a list that excludes this node, in a block that this node cannot get. That list may
- * exclude this node's peers too, so the node assumes the strictest list. It stops doing so when it gets a block that is
- * newer than the refusal.
+ * If the node knows no `readers` parameter but a validator has refused to let it read, returns an empty list. The table
+ * has probably added `readers` in a block that this node cannot get, and the list may exclude this node's peers too.
+ * The refusal expires when the node gets a block that is newer than the refusal.
  */
 const readersOf = ({ table, core, turnedAwayMs = -1 }: NodeState): readonly PublicKey[] | undefined =>
   table.params.readers ?? (turnedAwayMs >= core.tip.timestampMs ? [] : undefined);
@@ -48,9 +47,9 @@ export const vouchedByAny = ({ seating, peers }: NodeState): PublicKey[] => [
 ];
 
 /**
- * The types of messages that a node sends even to peers that may not read. These messages reveal nothing about the
- * chain. A node that is behind must be able to send them to any peer, because the peer may have become a validator in a
- * block that the node does not have yet.
+ * The message types that a node sends to any peer, even one that may not read. These messages reveal nothing about the
+ * chain. A node that is behind must be able to ask any peer, because the peer may have become a validator in a block
+ * that the node lacks.
  */
 const FOR_ANY_PEER: readonly WireMessage["type"][] = [
   "hello",
@@ -75,9 +74,9 @@ export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
     if (effect.type !== "serveRange" && effect.type !== "serveCertificate") return [effect];
     if (isReader(effect.to)) return [effect];
     const until = seatedUntil(node, node.peers.get(effect.to));
-    // The peer may not read, but a former validator may still get the blocks below `until`, the height at which it lost
-    // its seat. If it asks for the certificate of any of those blocks, send the certificate of the last one. The peer
-    // gets no Status messages, so this certificate is its only way to learn how far it can sync.
+    // A former validator may still get the blocks below `until`, where it lost its seat. If it requests the certificate
+    // of any such block, send the certificate of block `until - 1`. The peer gets no Status messages, so only this
+    // certificate tells it how far it can sync.
     if (effect.type === "serveCertificate") return effect.height < until ? [{ ...effect, height: until - 1 }] : [];
     return "count" in effect && effect.from < until
       ? [{ ...effect, count: Math.min(effect.count, until - effect.from) }]

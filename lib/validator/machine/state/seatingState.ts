@@ -27,8 +27,8 @@ export interface SeatingState {
   /** The signing keys of the validators that have voted since their link to this node opened. */
   readonly voters: Set<PublicKey>;
   /**
-   * The time since which this node has been watching for absent validators. The watch restarts when the node connects
-   * to a quorum or resumes after a suspension. Null while the node is not connected to a quorum.
+   * The time at which this node began to watch for absent validators. The watch restarts when the node connects to a
+   * quorum or resumes after a suspension. Null while the node is not connected to a quorum.
    */
   watchingSinceMs: number | null;
   decidedMs: number;

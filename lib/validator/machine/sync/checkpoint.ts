@@ -1,8 +1,9 @@
 /**
- * P34: the first phase of sync for a node whose checkpoint (a block that it trusts) lies above its tip. The node
- * downloads the headers from the checkpoint down to its tip, and only then requests blocks. The IDs of these headers
- * form the ancestry. Until the node has passed the checkpoint, it accepts no block on a certificate alone, and it
- * ignores consensus messages, because former validators may have signed those certificates and messages.
+ * P34: the first phase of sync for a node whose trusted checkpoint lies above its tip. The node downloads the headers
+ * from the checkpoint down to its tip, and only then requests blocks. The IDs of these headers form the ancestry.
+ *
+ * Until the node has passed the checkpoint, it ignores consensus messages and accepts no block on a certificate alone.
+ * Former validators may have signed those messages and certificates.
  */
 import type { PeerId } from "@/lib/base/peer";
 import { type Ancestry, extendAncestry, nextSource, validateAncestry } from "@/lib/protocol/sync/ancestry";

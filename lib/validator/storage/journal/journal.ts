@@ -88,8 +88,8 @@ export function continueJournal(
   newest: Pick<JournalRecord, "number" | "file">,
 ): Journal {
   let last = newest.number;
-  // Start writing in the file that does not hold the newest record, so that the newest record is not overwritten. If a
-  // crash left no readable record at all, recovery would have to assume that records were lost.
+  // Start in the file that does not hold the newest record, so that this record survives a crash. If recovery found no
+  // readable record, it would have to assume that records were lost.
   let current = 1 - newest.file;
   let at = 0;
   return {
@@ -137,9 +137,9 @@ function readFile(file: Readable, index: number, secret: number, after: number):
 
 function readRecord(bytes: Bytes, secret: number) {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  // Verify the header's checksum before trusting the length in the header, because the header may be fake. After a
-  // damaged record, the reader searches for the next record at every 64th byte, including bytes that a client chose.
-  // Without this check, each fake header could claim a huge length, and make the reader checksum that many bytes.
+  // Verify the header's checksum before using the length in the header. After a damaged record, the reader tries every
+  // 64th byte as a header, including bytes that a client chose. Each fake header could otherwise claim a huge length,
+  // and make the reader checksum that many bytes.
   if (view.getUint32(HEADER_SUM_AT) !== crc32(bytes.subarray(0, HEADER_SUM_AT), secret)) return undefined;
   const end = HEADER_BYTES + view.getUint32(0);
   if (end + SUM_BYTES > bytes.length || view.getUint32(end) !== crc32(bytes.subarray(0, end), secret)) return undefined;
