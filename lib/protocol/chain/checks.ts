@@ -48,8 +48,8 @@ export interface CheckContext {
   /** The configuration with the validator set of `height`, or "unknown" if this node does not know that set (P30). */
   tableAt(height: Height): ChainConfig | "unknown";
   /**
-   * The height that this node is deciding now. Proposals and commitments (VRF proofs) can be checked only for this
-   * height, because each height has its own VRF seed, and `seed` holds only the current one.
+   * The height that this node is deciding now. The node can check proposals and commitments only at this height,
+   * because it knows the VRF seed of no other height.
    */
   readonly height: Height;
   readonly seed: Seed;
@@ -133,9 +133,8 @@ export function mintVerified(
     checks.known ?? Object.assign({}, commitment, { beta: beta as Bytes });
   if (message.type === "commitment") return { ...message, commitment: withBeta(message.commitment) } as VerifiedMessage;
   if (message.type !== "proposal") return message as VerifiedMessage;
-  // A proposal has no VRF output in only one case: this validator itself signed it for a later height, and has since
-  // lost its stored votes (P17). `bundleChecks` then asks only for the proposal's signature to be verified. The rest of
-  // the bundle (header, commitment, certificates) is unverified, so it is dropped here.
+  // If there is no VRF output, drop the rest of the bundle, because it is unverified. This happens only for this
+  // validator's own proposal of a later height (P17). For such a proposal, `bundleChecks` lists only the signature.
   if (beta === null && checks.known === null)
     return { type: "ownProposal", proposal: message.bundle.proposal } as VerifiedMessage;
   return {

@@ -1,7 +1,7 @@
 /**
- * P18: evidence of equivocation, which means that one seat has signed two different values for one slot (a height, a
- * round and a kind of message). Evidence contains both messages, so anyone who knows the validator set can check it. An
- * honest validator never equivocates, because its store refuses a second message for the same slot (P16).
+ * P18: evidence of equivocation. A slot is a height, a round and a kind of message. A validator equivocates if it signs
+ * two different values for one slot. Evidence contains both messages, so anyone who knows the validator set can check
+ * it. An honest validator never equivocates, because its store refuses a second message for the same slot (P16).
  */
 
 import { refine, struct } from "./codec";

@@ -25,9 +25,8 @@ export type NamespaceProof =
    */
   | { readonly type: "present"; readonly index: number; readonly path: readonly Bytes[] }
   /**
-   * The block lacks the namespace. `neighbours` holds the two adjacent leaves between which the namespace would be. It
-   * holds only the first leaf if the namespace is below all others, only the last leaf if the namespace is above all
-   * others, and no leaf for an empty block.
+   * The block lacks the namespace. `neighbours` holds the leaves just before and just after the place where the
+   * namespace would be. At either end of the tree there is only one such leaf, and an empty block has none.
    */
   | { readonly type: "absent"; readonly neighbours: readonly ProvenEntry[] };
 

@@ -1,10 +1,10 @@
 /**
- * P3: the random seed for leader election. In each round, one validator (the committer) publishes a VRF output, and
- * each block hashes that output into the seed. A proposer cannot bias the seed by trying out different blocks
- * (grinding), because transactions, timestamps and block IDs are not inputs of that hash. The committer can only
- * publish its output, or withhold it and let the round fail. That choice gives it at most one bit of influence.
+ * P3: the random seed for leader election. In each round, the committer publishes a VRF output. Each block hashes that
+ * output into the seed. Transactions, timestamps and block IDs are not inputs of the hash, so a proposer cannot bias
+ * the seed by grinding through blocks. The committer can only publish its output, or withhold it and let the round
+ * fail. That choice gives it at most one bit of influence.
  *
- * There is one exception: once the parameters have been amended, a block that changes the validator set or the
+ * Amended parameters also affect the seed. From the first amendment on, a block that changes the validator set or the
  * parameters overwrites part of the seed with a hash of the parameters (stamp.ts).
  */
 

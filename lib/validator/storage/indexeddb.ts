@@ -79,9 +79,8 @@ export function createIndexedDbEngine(database: IDBPDatabase<Schema>): IndexedDb
         await finish(transaction, changes, fresh);
         return { seen: await record };
       } catch (error) {
-        // Returning undefined tells the caller that nothing was written, because one of the records to insert (`fresh`)
-        // already existed. IndexedDB normally reports this as a `ConstraintError`. An `AbortError` is treated the same
-        // way, because Chromium does not always give the reason when it aborts a commit.
+        // Return undefined if the key of a `fresh` record already exists. Nothing was written in that case. IndexedDB
+        // normally reports a `ConstraintError`. Treat every `AbortError` alike, because Chromium may omit the reason.
         if (lost === undefined && error instanceof DOMException && UNDONE.includes(error.name)) return undefined;
         throw explain(error);
       }

@@ -1,8 +1,10 @@
 /**
- * P19: on a table with a deduplication window, a node that has just started makes submissions wait, without a response.
- * The node may be far behind, and about to skip ahead to a recent final block (an anchor). After such a skip, the node
- * cannot tell whether a pending transaction is in a skipped block, because the client may also have submitted it to
- * another node. Every transaction that the node had accepted would therefore expire.
+ * P19: defers submissions while a node that has just started catches up. This applies only to a table with a
+ * deduplication window.
+ *
+ * The node may be far behind, and may skip ahead to a recent final block, called an anchor. A skip makes the node's
+ * pending transactions expire, because the node cannot tell whether the skipped blocks contain them. A client may have
+ * submitted the same transaction to another node too.
  */
 import { isSyncing } from "@/lib/protocol/sync/sync";
 import { type Context, towardsSeats } from "@/lib/validator/machine/state/context";
@@ -12,9 +14,13 @@ import { hasWindow } from "@/lib/validator/machine/state/joinState";
 const LEVEL_BLOCKS = 2;
 
 /**
- * Runs after every input. Stops deferring submissions as soon as the node is up to date with a peer, has finished
- * syncing, is the only validator, or has waited until `holdUntilMs`. However, a node that has skipped ahead to an
- * anchor keeps deferring until it has downloaded all IDs of the deduplication window.
+ * Runs after every input. Stops deferring submissions as soon as one of these conditions holds:
+ * - The node is up to date with a peer.
+ * - The node has finished syncing.
+ * - The node is the only validator.
+ * - The time `holdUntilMs` has come.
+ *
+ * After a skip to an anchor, the node must also have downloaded all IDs of the deduplication window.
  */
 export function endHoldIfDue(context: Context, hasAdvanced: boolean): void {
   const { node, now } = context;

@@ -112,12 +112,11 @@ export function forward(context: Context): void {
 }
 
 /**
- * Chooses which recipients (`to`) should forward this node's transactions to the other validators. The remaining
- * recipients get the transactions with the flag `toAll`, which tells them not to forward.
- * - An observer that is connected to less than a quorum chooses all recipients.
- * - An observer that is connected to a quorum chooses one validator, so that the unconnected validators get the
- *   transactions too. It chooses none if it is connected to every validator that is still voting (P44).
- * - For a validator, the result is all recipients, because a validator never sets `toAll`.
+ * Returns the peers in `to` that should forward this node's transactions to other validators. The remaining peers get
+ * the flag `toAll`, which tells them not to forward. The first matching case applies:
+ * - This node is a validator, or is connected to less than a quorum: all peers.
+ * - This node is connected to every validator that is not marked as silent (P44): no peer.
+ * - Otherwise: one peer, so that the unconnected validators get the transactions too.
  */
 export function forwardersAmong({ core, peers, table }: NodeState, to: readonly PeerId[]): readonly PeerId[] {
   const reached = new Set(to.flatMap((peer) => peers.get(peer)?.seat ?? []));
@@ -127,12 +126,12 @@ export function forwardersAmong({ core, peers, table }: NodeState, to: readonly 
 }
 
 /**
- * Reduces an observer's upload when its uplink seems overloaded, that is, when its oldest transaction has been pending
- * for a whole round timeout.
+ * Chooses f + 1 distant validators for an observer whose uplink seems overloaded. The uplink seems overloaded if the
+ * observer's oldest transaction has been pending for a whole round timeout.
  *
- * The observer then announces its large transactions to only f + 1 of the distant (high-latency) validators. At least
- * one of those is honest, and forwards the transactions to the others. Nearby validators still get every announcement.
- * @returns the f + 1 chosen validators, or null if the node announces to all validators
+ * To reduce its upload, the observer announces large transactions only to the chosen validators and to nearby ones. At
+ * least one chosen validator is honest, and forwards the transactions to the others.
+ * @returns the chosen validators, or null if the node announces to all validators
  */
 export function spreadersAmong({ node, now }: Context, to: readonly PeerId[]): readonly PeerId[] | null {
   const { core, pool, peers, table } = node;
@@ -152,9 +151,8 @@ const waitsForNextRound = ({ table, latenessMs, mempool }: NodeState): boolean =
   mempool.hasForwarded && isLarge(table.n) && gatherMs(table, latenessMs) > 0;
 
 /**
- * Runs when a round begins. Lets the node store its waiting submissions and forward its outbox, because under load the
- * node postpones both until the next round. If the node waited for a timer instead, the transactions would be too late
- * for this round's proposal.
+ * Runs when a round begins. Lets the node store its waiting submissions and forward its outbox. Under load, the node
+ * postpones both tasks until this moment. A timer would fire too late for this round's proposal.
  */
 export function onRoundBegan(context: Context): void {
   const { node } = context;
@@ -198,8 +196,8 @@ export function onRemind(context: Context): void {
   const to = towardsSeats(context);
   // First resend the proof that this node may submit, because a peer that lacks the proof ignores the announcement.
   if (late.length > 0) for (const peer of to) proveSubmitter(context, peer);
-  // Announce the transactions that are still pending. This does not make a peer request a transaction that is still in
-  // transit, because a link delivers in order: the transaction arrives before this announcement.
+  // Announce the transactions that are still pending. A link delivers in order, so any transaction in transit arrives
+  // before this announcement, and the peer does not request it again.
   announce(context, to, late);
 }
 
@@ -225,9 +223,10 @@ export function pooledAmong(pool: Pool, ids: readonly TxId[], isWanted: (tx: Tra
 }
 
 /**
- * Sends each transaction with the ID of its predecessor (the transaction that must be ordered before it). On a table
- * with a deduplication window, the message also names this node's log size. The receiver thus knows that the
- * transactions can have become final only after that log position (window.ts).
+ * Sends each transaction with the ID of its predecessor, the transaction that must be ordered before it.
+ *
+ * On a table with a deduplication window, the message also states this node's log size. That tells the receiver that
+ * the transactions are not in the log below this position (window.ts).
  * @param toAll tells the validators that they need not forward the transactions
  */
 export function sendBodies(
@@ -283,9 +282,9 @@ function* batchesOf(bodies: Iterable<Body>): Generator<readonly Body[]> {
 
 /**
  * P19: sends the greeting, an empty `hello`. The greeting is the first message on every link, and a node greets again
- * when it has lost its mempool (S16). The peer that receives a greeting forgets two things:
- * - which transactions it has sent to the greeting node
- * - the order in which the greeting node has delivered transactions
+ * when it has lost its mempool (S16). On a greeting from this node, the peer forgets:
+ * - which transactions the peer has sent to this node
+ * - the order in which this node has delivered transactions
  */
 export const greet = (context: Context, to: PeerId): void => sendTo(context, [to], { type: "hello", sealed: null });
 

@@ -22,20 +22,18 @@ const LEAVING = reject(
   "got a transaction while this validator is losing its seat, want it submitted to another validator",
 );
 /**
- * P23: after a peer has delivered a forged validator set change, the node ignores that peer's changes for this long.
- * The node does not report the peer as faulty, because an honest peer may have relayed the change without verifying it.
- * If the node ignores a valid change during the pause, the change is not lost: the peer resends its pending
- * transactions at an interval that is longer than the pause.
+ * P23: how long the node ignores a peer's validator set changes after that peer has delivered a forged one. The node
+ * does not blame the peer, because an honest peer may relay a change without verifying it. A valid change that the
+ * node ignores is not lost. The peer resends it at an interval that is longer than this pause.
  */
 export const FORGED_PAUSE_MS = 2_000;
 
 /**
  * Returns a rejection if the parameter `submitters` makes this node refuse all submissions; otherwise undefined.
  *
- * Once a validator has lost its seat, the other validators no longer take its transactions. The validator therefore
- * starts to refuse submissions shortly before it loses the seat, while it can still pass on those that it has accepted.
- * Faulty validators must not be able to trigger this refusal. So the refusal starts only when the validator itself
- * agrees to the change that takes its seat, or when that change has more than f approvals.
+ * A validator starts to refuse shortly before it loses its seat. It needs that time to forward the transactions that it
+ * has accepted, because its peers will refuse them afterwards. The refusal starts when the validator agrees to give up
+ * its seat, or when more than f validators approve the change. Faulty validators alone therefore cannot trigger it.
  */
 export function submitterRefusal(node: NodeState): Rejection | undefined {
   const { table, core, bySeat } = node;
@@ -78,9 +76,11 @@ export function reportUnsendable(context: Context): void {
 }
 
 /**
- * Checks a transaction from a peer that may not submit. Returns true if the transaction is a valid validator set change
- * that the mempool lacks. If its signatures must first be verified, returns false and keeps the transaction in
- * `Neighbour.change`. Until the result arrives, further changes from that peer are dropped (P23).
+ * True if `tx` is a valid validator set change that the mempool lacks. Call this function for a peer that may not
+ * submit.
+ *
+ * If the change's signatures are not verified yet, returns false and keeps the change in `Neighbour.change`. The node
+ * drops that peer's further changes until the verification ends (P23).
  */
 export function isNewChange(context: Context, from: PeerId, id: TxId, tx: Transaction, pendingAt: number): boolean {
   const { node, now } = context;

@@ -36,8 +36,8 @@ export function noteVoter({ seating }: NodeState, table: ChainConfig, seat: Seat
 }
 
 /**
- * P31: returns the online seats whose votes a new validator set can rely on. From genesis version 3, this node must
- * also have seen the seat's validator vote, because an online validator may be unable to vote.
+ * P31: returns the online seats whose votes a new validator set can rely on. An online validator may be unable to vote.
+ * So from genesis version 3 on, a peer's seat counts only if this node has seen a vote from that peer.
  *
  * Example: a validator that starts from a key file with an empty store does not vote until three more heights are
  * decided (P36). If the new set needed that validator for a quorum, those heights could never be decided, and the table

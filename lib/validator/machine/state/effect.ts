@@ -148,8 +148,8 @@ export type LookUpPurpose =
       /** For each transaction, the ID of the transaction that must be ordered before it, if any (P19). */
       readonly after: readonly (TxId | null)[];
       /**
-       * P19: a log size at which, according to the sender, these transactions were still pending. If they have become
-       * final since, they are in the log at this index or later. 0 if the sender stated no size.
+       * P19: the sender's log size when it sent these transactions, or 0 if it stated none. The sender claims that the
+       * transactions were still pending then. If one has become final since, its log index is at least this value.
        */
       readonly pendingAt: number;
       /** The sender has sent the transactions to every validator (P19). */
@@ -179,8 +179,8 @@ export interface Delivery {
 }
 
 /**
- * P41, P43: an operator's request for a motion (to change the parameters or remove a validator), or for a revival (a
- * restart of a stuck table). Trusting a newcomer and giving up a seat have their own inputs, `vouch` and `leave`.
+ * P41, P43: an operator's request for a motion or a revival. A motion changes the parameters or removes a validator. A
+ * revival restarts a stuck table.
  */
 export type OperatorRequest =
   | Motion
@@ -220,12 +220,11 @@ export type NodeInput =
       readonly txs: readonly Transaction[];
       /**
        * The gateway client that submits the transactions. Absent if the node's own user submits them, for example from
-       * the browser tab that runs the node.
+       * the tab that runs the node.
        *
-       * A gateway client is refused if it exceeds the quota on pending encrypted transactions. The node's own user is
-       * exempt from the quota, and gets backpressure instead. The reason is that a validator set change can invalidate
-       * an encrypted transaction. The tab then encrypts and submits the payload again, and a refusal could lose the
-       * payload.
+       * The node refuses a gateway client that exceeds the quota on pending encrypted transactions. The node's own user
+       * gets backpressure instead, because a refusal could lose a payload that the tab is resubmitting. A tab resubmits
+       * a payload when a validator set change has invalidated its encryption.
        */
       readonly client?: ClientId | undefined;
       /**

@@ -1,8 +1,9 @@
 /**
- * P38: filters the answers that peers send. An answer is a transaction, in a reserved namespace, in which a validator
- * publishes its key shares for sealed transactions. The mempool accepts only answers that have a valid signature, come
- * from a validator, and are within the limit of sealing/rules/answerLanes.ts. mempool/arrivals.ts asks the store
- * whether the answers are already final, and adds the others to the mempool.
+ * P38: filters the answers that peers send. An answer is a transaction in which a validator publishes its key shares
+ * for sealed transactions. Answers have a reserved namespace.
+ *
+ * The mempool accepts an answer only if it has a valid signature, comes from a validator, and is within its signer's
+ * limit (answerLanes.ts). The caller, mempool/arrivals.ts, also asks the store whether the answer is already final.
  */
 import type { PeerId } from "@/lib/base/peer";
 import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";
@@ -37,9 +38,8 @@ export function candidateOf(node: NodeState, from: PeerId, id: TxId, tx: Transac
   if (peer === undefined || node.pool.laneOf.has(id)) return null;
   const answer = answerIn(tx);
   if (answer === null) return null;
-  // `answer.height` is the height of the block whose sealed transactions the key shares are for. If this node does not
-  // know that height's validator set yet, it cannot identify the signer, and drops the answer. The sender will resend
-  // the answer.
+  // Look up the signer in the validator set of the block that the answer is for. If this node does not know that set
+  // yet, drop the answer. The sender will resend it.
   const table = tableAt(node, answer.height);
   const signer = table === "unknown" ? undefined : table.validators[answer.seat]?.signingKey;
   if (signer === undefined || (peer.seat === null && peer.key !== signer)) return null;
@@ -48,18 +48,18 @@ export function candidateOf(node: NodeState, from: PeerId, id: TxId, tx: Transac
 }
 
 /**
- * Bans the sender of a forged answer (the `blame` effect), unless the sender is a validator. Banning a validator would
- * cost the table that validator's votes. A faulty validator can cause only bounded work anyway, because the signature
- * checks count towards its limit on pending store lookups (mempool/arrivals.ts).
+ * Bans the sender of a forged answer, unless the sender is a validator. The table needs that validator's votes.
+ *
+ * A faulty validator can still cause only bounded work. Each peer has a limit on pending store lookups, and these
+ * signature checks count towards that limit (mempool/arrivals.ts).
  */
 export function onForgedAnswer({ node, out }: Context, from: PeerId): void {
   if (node.peers.get(from)?.seat === null) out.push({ type: "blame", peer: from, rejection: FORGED });
 }
 
 /**
- * Adds an answer with a verified signature to the mempool, and returns true if the answer was added. An answer that is
- * already final is not added, but still counts towards its signer's limit ({@link hasRoomFor}). If the signer has
- * reached that limit while the answer was being checked, the answer is ignored.
+ * Adds a verified answer to the mempool, and returns true if it was added. Ignores the answer if its signer has reached
+ * the limit of {@link hasRoomFor} during the verification. A final answer is not added, but counts towards that limit.
  */
 export function takeAnswer(node: NodeState, signer: PublicKey, id: TxId, tx: Transaction, isFinal: boolean): boolean {
   const answer = answerIn(tx);
