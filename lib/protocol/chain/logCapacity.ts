@@ -12,17 +12,16 @@ interface Table {
 }
 
 /**
- * Two areas at the end of the log are held back from normal use. Each takes this fraction of `maxLogSize`, up to a cap:
- * {@link RESERVE_MAX} for the "reserve", and {@link MARGIN_MAX} for the "margin".
+ * The fraction of `maxLogSize` that the reserve and the margin each take. Both are areas at the end of the log.
+ * {@link RESERVE_MAX} and {@link MARGIN_MAX} limit their sizes.
  */
 const FRACTION = 1 / 32;
 /** The maximum size of the reserve: the last log entries, which only changes of the validator set may use. */
 const RESERVE_MAX = 256;
 /**
  * The maximum size of the margin. Nodes stop accepting transactions this many log entries before proposers stop
- * including them. The margin leaves room for the transactions of a node that was offline: such a node did not see the
- * log fill up, and kept accepting transactions. 32,768 is the most transactions that one mempool holds from its own
- * clients.
+ * including them. An offline node does not see the log fill up, and keeps accepting transactions. The margin leaves
+ * room for them: one mempool holds at most 32,768 transactions from its own clients.
  */
 const MARGIN_MAX = 32_768;
 const WARNING_FRACTION = 0.8;

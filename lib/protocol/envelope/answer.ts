@@ -47,10 +47,9 @@ export interface Answer extends UnsignedAnswer {
 }
 
 /**
- * Decrypts one validator's share of an envelope (sealed transaction). Returns the share as an entry for the validator's
- * answer, the transaction that publishes its shares. Call this only once the envelope's block is final, because the
- * entry reveals the share. Returns null without decrypting if the envelope is malformed, badly signed or sealed for
- * another validator set.
+ * Decrypts this validator's share of an envelope, and returns it as an entry for an answer. The entry reveals the
+ * share, so call this function only once the envelope's block is final. Returns null without decrypting if the envelope
+ * is malformed, badly signed or sealed for another validator set.
  */
 export function answerTo(
   p: Primitives,

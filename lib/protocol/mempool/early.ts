@@ -63,9 +63,8 @@ const HELD_LIMITS = LANE_LIMITS.other;
 const GAP_LIMITS = { txs: 1_024, bytes: 256 * 1024 } as const;
 
 /**
- * Adds a pending transaction from a peer to that peer's lane (its queue in the mempool). If the transaction cannot
- * enter the lane yet, it goes into the peer's buffer instead. Afterwards, call {@link release}, which moves the
- * buffered transactions that waited for this transaction into the lane.
+ * Adds a peer's pending transaction to the peer's lane. If the transaction cannot enter yet, buffers it instead. Call
+ * {@link release} afterwards, because other buffered transactions may have waited for this one.
  * @returns `held` if the transaction waits in the buffer for an earlier transaction, or `full` if the lane or the
  *   buffer has no room for it
  */
@@ -135,9 +134,9 @@ function wake(early: Early, from: PeerId, id: TxId): void {
 }
 
 /**
- * Notes that the node must request transaction `id` from the peer `from`, if `id` is a gap. It is a gap if a
- * transaction in that peer's buffer waits for `id`, and the mempool has `id` only from other peers. Their deliveries do
- * not end the wait: `from` itself must deliver `id`. See {@link takeGaps}.
+ * Records `id` as a gap, which the node must request from the peer `from`. `id` is a gap if both conditions hold:
+ * - A transaction in this peer's buffer waits for the peer to deliver `id`.
+ * - The mempool has `id`, but not from this peer.
  */
 export function noteGap(pool: Pool, early: Early, from: PeerId, id: TxId): void {
   const held = early.get(from);
@@ -207,9 +206,8 @@ export function forgetOrder(pool: Pool, early: Early, from: PeerId, lane: LaneId
 }
 
 /**
- * Removes a transaction from every peer's buffer. Call it when the transaction is final or can never become final. The
- * buffered transactions that waited for it become orphans: the node requests them from the peer again, to learn whether
- * they must now wait for an even earlier transaction.
+ * Removes a transaction from every peer's buffer. Call this function when the transaction is final or can never become
+ * final. The transactions that waited for it become orphans, which the node requests again ({@link takeOrphans}).
  */
 export function resolve(early: Early, id: TxId): void {
   if (early.size === 0) return;
@@ -250,9 +248,8 @@ function remove(held: Held, id: TxId): void {
 }
 
 /**
- * Moves transactions from the peers' buffers into the mempool, if they no longer wait for an earlier transaction and
- * the peer's lane (its queue in the mempool) has room. Returns the moved transactions that are new to the mempool, by
- * peer.
+ * Moves each peer's ready transactions from its buffer into its lane, until the lane is full. A transaction is ready if
+ * it no longer waits for an earlier one. Returns, for each peer, the moved transactions that are new to the mempool.
  */
 export function release(pool: Pool, early: Early, laneOf: (peer: PeerId) => LaneId): Map<PeerId, Arrival[]> {
   const released = new Map<PeerId, Arrival[]>();
@@ -262,9 +259,8 @@ export function release(pool: Pool, early: Early, laneOf: (peer: PeerId) => Lane
     for (const id of held.ready) {
       const arrival = present(held.arrivals.get(id), "a transaction that is ready");
       const { after } = arrival;
-      // Check again that `after`, the transaction that must come first, is in the peer's mempool queue (lane). A peer
-      // gets a different lane when it joins or leaves the validator set. If the new lane lacks `after`, `offer` puts
-      // this transaction back to wait.
+      // Make the transaction wait again if its predecessor is pending but not in the peer's lane. That can happen
+      // because a peer gets a different lane when it joins or leaves the validator set.
       if (after !== null && pool.laneOf.has(after) && !mayFollow(pool, peer, laneOf(peer), arrival)) {
         offer(pool, early, peer, laneOf(peer), arrival);
         continue;

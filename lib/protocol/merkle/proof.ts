@@ -49,9 +49,8 @@ export function planConsistency(first: number, second: number): Result<ProofPlan
   if (first === 0) return ok([]);
   const path: (readonly NodeId[])[] = [];
   let [begin, end] = [0, second];
-  // Descend from the root. The current subtree has the leaves from `begin` to `end` − 1. Stop when its last leaf is the
-  // last leaf of the first log. At each level, the half that is not entered goes into the proof. This is
-  // SUBPROOF(m, D[begin:end], b) of RFC 9162, whose flag b is true while `begin` is 0.
+  // Descend from the root until the current subtree ends where the first log ends. At each level, add the other child
+  // to the proof. The current subtree has the leaves `begin` to `end` − 1. RFC 9162 calls this SUBPROOF.
   while (first < end) {
     const middle = begin + largestPowerBelow(end - begin);
     if (first <= middle) {

@@ -165,9 +165,8 @@ function bytesOf(entries: number): number {
 /**
  * Reads a stored hash from a tile. `row` is the tree level within the tile, and must be in `STORED_ROWS`.
  *
- * A hash is appended to the tile when its subtree becomes complete, lower rows first. So the hash's offset follows from
- * how full the tile was just after that append. At that moment the tile's lowest row had `entries` hashes, and the
- * whole tile had `nodes` hashes, of which the requested hash was the last.
+ * A tile grows only at its end, so this hash was once the tile's last. The function computes the tile's length at that
+ * time. `entries` counts the hashes in the lowest row, and `nodes` counts the hashes in all stored rows.
  */
 function readStored(tile: Uint8Array, row: number, column: number): Bytes | undefined {
   const entries = (column + 1) << row;

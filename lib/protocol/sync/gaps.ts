@@ -101,9 +101,8 @@ export function outlineGaps(
   const from = last + 1;
   const isLacked = lacked === from && highest > last;
   if ((highest - last <= farBehind && !isLacked) || last < wholeUntil) return null;
-  // An outline has only the transaction IDs of its blocks, except for its last block, which the peer must send whole.
-  // If no peer has the next block whole (`isLacked`), the peers may have skipped blocks themselves. So end the outline
-  // at their newest block, which may be the only block that they have whole.
+  // If no peer has the next block whole, end the outline at the peers' newest block. A peer must send an outline's last
+  // block whole. Peers that have skipped blocks themselves may have only their newest block whole.
   const isToTip = isLacked || highest - last <= FAR_BEHIND;
   const end = isToTip ? Math.max(highest, last + OUTLINED_MIN) : highest - NEWEST_WHOLE;
   const until = landmark > last ? Math.min(landmark, end) : end;

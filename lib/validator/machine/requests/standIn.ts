@@ -80,10 +80,10 @@ export function onInvite(context: Context, from: PeerId, seat: Seat): void {
 }
 
 /**
- * Creates or renews this node's seat request. If the existing request has enough approvals, also submits its validator
- * set change. The change is normally submitted as soon as it is approved, so submitting it here matters in two cases:
- * - The node had to postpone the submission until it had downloaded the old blocks (historyHold.ts).
- * - An earlier submission became final without effect, because it was not the first transaction in its block.
+ * Creates or renews this node's seat request. Also submits the validator set change if the request has enough
+ * approvals. An approved change may still need submitting in two cases:
+ * - The node first had to download the old blocks (historyHold.ts).
+ * - An earlier submission became final without effect. A change takes effect only as a block's first transaction.
  */
 export function renewOwnAsk(context: Context): void {
   const { node, now, out } = context;
@@ -168,18 +168,14 @@ export function submitOwn(context: Context, ask: SeatRequest): void {
 }
 
 /**
- * P36: true if this node can be sure that its key did not already have a seat when the node started. This matters if
- * the key comes from a key file and the store is new: a key that had a seat may have signed votes that this store
- * lacks.
+ * P36: true if this node is sure that its key had no seat when the node started. A key file can outlive its store, so
+ * the key may have signed votes that a new store lacks.
  *
- * After the node starts, each validator reports its height. The node waits until its own tip has reached the heights
- * that a quorum (q) of validators reported. If no block up to the tip gives the key a seat, the key had none.
+ * Each validator reports the height that it is deciding. The node waits until its own tip has reached the heights that
+ * a quorum reported. Any quorum will do, so one false report cannot block the node.
  *
- * Why this is enough: suppose that a block gave the key a seat before the node started. A quorum voted for that block.
- * Any two quorums share an honest validator, so one of the q reported heights is at least that block's height. The
- * node's tip has reached that height, so the node has applied the block and knows of the seat.
- *
- * The node waits for any q validators, not for all, so one false height cannot block the newcomer.
+ * The node has then applied any earlier block that gave its key a seat. A quorum voted for that block, and any two
+ * quorums share an honest validator. That validator has reported at least the block's height.
  */
 function provesUnseated({ node, out }: Context): boolean {
   const { seating, table, core } = node;

@@ -24,9 +24,8 @@ import { createPatch, type Patch } from "./patch";
 /** How long changes accumulate before they are moved to the database. */
 const MOVE_AFTER_MS = 2_000;
 /**
- * Changes wait in the journal for `MOVE_AFTER_MS` before they are written to the database. If many new records arrive
- * during the wait (`BUSY_RECORDS`), the wait is repeated. This constant is the maximum number of waits in a row.
- * Waiting saves work, because one durable database transaction then covers more changes.
+ * The maximum number of waits before a move to the database. The engine waits again while the journal is busy, so that
+ * one durable database transaction covers more changes. Each wait takes up to `MOVE_AFTER_MS`.
  */
 const BUSY_WAITS = 4;
 /**
@@ -54,9 +53,8 @@ interface State {
   /** A copy of the journal mark, the database record that says how far the database has caught up with the journal. */
   mark: JournalMark;
   /**
-   * True if new changes may be appended to the journal. Before any change is appended, the database must have the flag
-   * `mark.ahead` stored, which tells recovery to replay the journal. This field therefore turns true only after that
-   * flag is stored, and turns false before the flag is cleared.
+   * True if new changes may be appended to the journal. Recovery replays the journal only if the database has the flag
+   * `mark.ahead`. So `isAhead` turns true after that flag is stored, and turns false before the flag is cleared.
    */
   isAhead: boolean;
   /**
@@ -118,9 +116,8 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
 
   function wait(left = BUSY_WAITS): void {
     const busyFrom = journal.last() + BUSY_RECORDS;
-    // While the journal is busy, the move to the database is postponed for up to `BUSY_WAITS` periods. The last period
-    // has a random length, because all validators start this timer at the same block. With a fixed length they would
-    // all write to their databases at once, and no quorum could vote until those writes had finished.
+    // Give the last wait a random length, because all validators start this timer at the same block. If they all wrote
+    // to their databases at once, no quorum could vote until those writes had finished.
     const delayMs = left > 1 ? MOVE_AFTER_MS : MOVE_AFTER_MS * Math.random();
     timer = setTimeout(() => (left > 1 && journal.last() >= busyFrom ? wait(left - 1) : tidy()), delayMs);
   }
@@ -196,9 +193,8 @@ const goAhead = (state: State): Promise<void> =>
  */
 async function settleOrRest(state: State): Promise<void> {
   if (!state.fresh.isEmpty() || state.moving !== null || !state.isAhead) return settle(state);
-  // Clear the in-memory flag `isAhead` before the stored flag `mark.ahead`. A write that arrives in between then sees
-  // that `isAhead` is false, and stores `mark.ahead` again (`goAhead`) before it appends to the journal. In the
-  // opposite order, changes could enter the journal with `mark.ahead` cleared, and recovery would not replay them.
+  // Clear `isAhead` first, and the stored flag `mark.ahead` second. A write that arrives in between then stores the
+  // flag again before it appends. In the opposite order, a write could append changes that recovery would not replay.
   state.isAhead = false;
   await state.inTurn(() => give(state, [], { ahead: false }));
 }
@@ -310,9 +306,8 @@ function createScopes(): InScope {
 interface Recovered {
   readonly journal: Journal;
   /**
-   * The journal's state (mark.ts) after its changes have been replayed into the database. `mark.secret` is a new seed
-   * for the journal's checksums, and so far exists only in memory. `goAhead` stores the seed in the database before the
-   * first change is appended to the journal.
+   * The journal mark after the replay. Its checksum seed, `secret`, is new and exists only in memory. `goAhead` stores
+   * the seed before the first change enters the journal.
    */
   readonly mark: JournalMark;
 }
@@ -354,9 +349,8 @@ function missingFrom(
   records: readonly JournalRecord[],
 ): { readonly changes: readonly Change[]; readonly forgot: boolean } {
   const changes = records.filter(({ number }) => number > mark.applied).flatMap((record) => record.changes);
-  // If the database no longer matches `mark`, the validator has in the meantime run without its journal. In that case
-  // replay only the submitted transactions, because the journal's votes are obsolete. During that run, the validator
-  // knew that it might lack votes, so it could resume voting only at heights above all of them (P17).
+  // If the validator has since run without its journal, replay only the submitted transactions. The journal's votes are
+  // obsolete: a validator without its journal resumes voting only above the heights of its earlier votes (P17).
   if (!isUntouched(told, mark)) return { changes: changes.filter(isSubmission), forgot: told.forgot };
   // A gap in the record numbers means that a record was lost. A number that occurs twice is harmless: version 1.0.0 of
   // this software could leave an empty record behind and then reuse its number.
