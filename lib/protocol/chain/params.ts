@@ -181,11 +181,11 @@ export const unboundedParams = ({ submitters, readers, evm, sealedMax, ...params
 });
 
 /**
- * Turns on sealed (encrypted) transactions for a new table of genesis version 3, if the table has 4 to 16 seats and
- * `sealedMax` is not set. An explicit `sealedMax` is kept, even 0 (off).
+ * Turns on sealed transactions for a new table of genesis version 3, if the table has 4 to 16 seats and `sealedMax` is
+ * not set. An explicit `sealedMax` is kept, even 0 (off).
  *
- * Call this function before {@link unboundedParams}, which removes a `sealedMax` of 0. In the opposite order, this
- * function would see no `sealedMax`, and turn sealing on against the creator's choice.
+ * Call this function before {@link unboundedParams}. That function removes a `sealedMax` of 0, and so hides that the
+ * creator turned sealing off.
  */
 export function withSealing(params: Params, seats: number): Params {
   if (params.sealedMax !== undefined || seats > SEALED_SEATS_DEFAULT_MAX) return params;

@@ -92,16 +92,15 @@ export function editOwnRound(context: StepContext, round: Round): Draft<OwnRound
 
 /**
  * Records the time at which the latest vote was counted. The voting rules do not read this time, so this function does
- * not set `isDecisive`, the flag that makes them run again.
+ * not make them run again.
  */
 export function noteLastVoteTime(context: StepContext): void {
   copiedHeight(context).heardMs = context.now.monotonicMs;
 }
 
 /**
- * Returns an editable copy of a round, for adding attestations (prevotes) or finality votes (precommits). Unlike
- * `editRound`, this function does not set `isDecisive`, the flag that makes the voting rules run again. The rules react
- * to these votes only once the votes form a certificate.
+ * Returns an editable copy of a round, for adding attestations or finality votes. Unlike `editRound`, this function
+ * does not make the voting rules run again. The rules react only when the votes form a certificate.
  */
 export const editVotes = (context: StepContext, round: Round): Pick<Draft<RoundState>, "attestations" | "finalities"> =>
   copiedRound(context, round);
@@ -138,9 +137,9 @@ function copiedRound(context: StepContext, round: Round): Draft<RoundState> {
   return copy;
 }
 
-// For speed, the copy functions below list every field instead of using a spread (`{ ...state }`). Each copy is later
-// copied again, and in Node 20 a spread of a spread gets a new hidden class (V8's record of an object's layout) every
-// time. A function that receives objects of many hidden classes runs several times slower.
+// For speed, the functions below copy every field by name. In Node 20, spreading an object that was itself made by a
+// spread creates a new V8 hidden class each time. A function that receives objects of many hidden classes runs several
+// times slower.
 
 const copyOfState = (state: State): Draft<State> => ({
   seat: state.seat,

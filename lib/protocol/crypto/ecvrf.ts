@@ -101,9 +101,8 @@ export function vrfProofToHash(proof: Uint8Array, curve: Curve = NOBLE_CURVE): R
 const C_BYTES = 16;
 const ORDER = numberToBytesBE(Point.Fn.ORDER, Point.Fn.BYTES);
 
-// Domain separation for the VRF's three hashes (RFC 9381 §5.4.1.1, §5.4.3 and §5.2). Each hash input starts with two
-// bytes: 0x03, which names the cipher suite (suite_string, §5.5), and a byte that differs for each of the three hashes.
-// The RFC calls that second byte the front domain separator. Each input ends with the back domain separator, `BACK`.
+// Domain separators for the VRF's three hashes (RFC 9381 §5.4.1.1, §5.4.3 and §5.2). Each hash input starts with the
+// cipher suite's ID, 0x03 (§5.5). The second byte tells the three hashes apart. Each input ends with `BACK`.
 const ENCODE_TO_CURVE = Uint8Array.of(0x03, 0x01);
 const CHALLENGE = Uint8Array.of(0x03, 0x02);
 const PROOF_TO_HASH = Uint8Array.of(0x03, 0x03);
@@ -129,8 +128,8 @@ function encodeToCurve<P>(curve: Curve<P>, salt: Uint8Array, alpha: Uint8Array):
 }
 
 /**
- * Derives the proof's secret nonce k from the key's `noncePrefix` and from `hString`, the encoded curve point to which
- * the VRF input hashes (RFC 9381 §5.4.2.2). Each input therefore gets a different nonce.
+ * Derives the proof's secret nonce k (RFC 9381 §5.4.2.2). `hString` is the VRF input, hashed to a curve point and
+ * encoded. Each input therefore gets a different nonce.
  */
 function generateNonce(curve: Curve, noncePrefix: Uint8Array, hString: Uint8Array): bigint {
   return Point.Fn.create(bytesToNumberLE(curve.sha512(concatBytes(noncePrefix, hString))));

@@ -39,9 +39,8 @@ export interface ChannelHalf {
  */
 export interface EncryptedChannel {
   /**
-   * Encrypts a message, with `number` as the nonce.
-   * @param into receives the ciphertext and its tag, and is returned. It may begin at the same memory address as
-   *   `message`, for encryption in place.
+   * Encrypts a message, with `number` as the nonce. Writes the ciphertext and its tag to `into`, and returns `into`. To
+   * encrypt in place, let `into` begin at the same memory address as `message`.
    */
   encrypt(number: number, message: Uint8Array, into?: Bytes): Bytes;
   /**

@@ -29,8 +29,8 @@ export interface Ancestry {
 
 export interface Source {
   /**
-   * The peer's unanswered request for headers, if any. `from` is the lowest requested height. `needed` is the height of
-   * the header that the node needed next when it sent the request.
+   * The node's unanswered request to this peer, if any. `from` is the lowest requested height. `needed` was the height
+   * of `Ancestry.lowest` when the node sent the request.
    */
   request: { readonly from: Height; readonly needed: Height } | null;
   /**
@@ -40,10 +40,7 @@ export interface Source {
   askedAtMs: number;
   /** True if the peer's last response lacked the needed header, or never came. */
   hasFailed: boolean;
-  /**
-   * How long the peer took to send its last full page (a response with the maximum number of headers); 0 if it has sent
-   * none.
-   */
+  /** How long the peer took to send its last full page of headers; 0 if it has sent no full page. */
   pageMs: number;
 }
 
@@ -110,8 +107,7 @@ export function extendAncestry(ancestry: Ancestry, headers: readonly Header[]): 
 
 /**
  * Returns the peer to ask for headers now, if any. The peers take turns. If a response is late, the node asks the next
- * peer too, so a faulty peer can delay the download but cannot stall it. The next peer is asked after about a second.
- * If that peer is slow, the wait is longer: twice the time that its last full response took (`pageMs`).
+ * peer too, so a faulty peer cannot stall the download.
  * @param peers the peers that may be asked; all others are forgotten
  */
 export function nextSource(
@@ -132,9 +128,8 @@ export function nextSource(
   const free = [...sources].filter(
     ([, source]) => !isWaiting(source) && (!source.hasFailed || nowMs - source.askedAtMs >= PAUSE_MS),
   );
-  // On a slow link, a late page of headers is probably still in transit, and a duplicate request would not help. So ask
-  // another peer only if that peer is likely to be quicker. For example, a peer whose last page took 3 s is asked only
-  // once the latest request has gone unanswered for twice that time, 6 s.
+  // Ask another peer only after the latest request has waited twice that peer's `pageMs`. On a slow link, the late
+  // response is probably still in transit, so a second request helps only if its peer is quicker.
   const quicker = free.filter(([, { pageMs }]) => nowMs - lastAskedMs >= 2 * pageMs);
   return quicker.sort(([, a], [, b]) => a.askedAtMs - b.askedAtMs)[0] ?? null;
 }

@@ -1,10 +1,11 @@
 /**
- * P35: vote collection. If the table has many validators or short rounds, a validator with a low-latency link to the
- * proposer sends its votes only to the proposer. The proposer aggregates the votes into certificates and broadcasts the
- * certificates.
- * Without collection, most messages are votes. When validators share a machine or a local network, processing a message
- * takes longer than delivering it, so fewer messages make a round faster. Over long distances the extra hop through the
- * proposer would cost more time than it saves, so distant validators broadcast their votes.
+ * P35: vote collection. A validator with a low-latency link to the proposer sends its votes only to the proposer. The
+ * proposer aggregates the votes, and broadcasts the certificates. Only tables with many validators or short rounds
+ * collect votes.
+ *
+ * Collection saves most of a round's messages. On one machine or a local network, that makes the round faster, because
+ * processing a message takes longer than delivering it. Distant validators broadcast their votes, because the extra hop
+ * would cost more time than it saves.
  */
 import type { PeerId } from "@/lib/base/peer";
 import type { Certificate } from "@/lib/protocol/chain/certificate";
@@ -70,9 +71,8 @@ export const hasLostCollector = (context: StepContext): boolean =>
   context.state.current.phase.collectScheduled && !isCollected(context, currentRound(context));
 
 /**
- * Falls back to broadcasting votes. Called when collection has timed out, or when a disconnect leaves this validator
- * without a low-latency link to the proposer or to a quorum. Broadcasts the votes that this validator has cast in the
- * current round. Its later votes in the round will be broadcast too.
+ * Broadcasts this validator's votes of the current round, including those that it casts later. Call when collection
+ * times out, or when this validator loses its low-latency link to the proposer or to a quorum.
  */
 export function voteToAll(context: StepContext): void {
   const { current } = context.state;
@@ -104,10 +104,9 @@ export function judgeCollector(context: StepContext): void {
 }
 
 /**
- * Broadcasts a certificate that this validator has built from votes, if other validators may be waiting for it. That is
- * the case if this validator is the round's proposer, and has a low-latency link (`isNear`) to at least one other
- * validator. One such link is enough, because the validator at its other end may have sent its votes only to the
- * proposer.
+ * Broadcasts a certificate that this validator has built as the round's proposer. Does so only if some validator has a
+ * low-latency link to this one. That validator may have sent its votes only here, and would then be waiting for the
+ * certificate.
  */
 export function sendCertificate(context: StepContext, certificate: Certificate): void {
   const { state, table } = context;
@@ -126,13 +125,12 @@ const collectorOf = ({ state, table }: StepContext, { received }: RoundState): P
 /**
  * Returns where this validator sends its votes in a round with this proposer:
  * - "own": nowhere, because this validator is the proposer and collects the votes itself.
- * - A peer ID: only to the proposer. That requires a low-latency link to the proposer (`isNear`), and that the proposer
- *   has failed to collect votes fewer than `UNCOLLECTED_MAX` times in a row.
+ * - A peer ID: only to the proposer. The link to the proposer must have low latency, and the proposer's failure count
+ *   must be below `UNCOLLECTED_MAX`.
  * - null: to all peers.
  *
- * The first two results also require that this validator and its low-latency peers form a quorum. If a quorum needs
- * distant validators, collection is slower than broadcasting, because those validators wait a whole round trip to the
- * proposer for each certificate.
+ * The result is always null unless this validator and its low-latency peers form a quorum. Collection is slower than
+ * broadcasting if the quorum needs distant validators, because they wait a whole round trip for each certificate.
  */
 function collectorAt({ seat, peers }: State, table: ChainConfig, proposer: Seat): PeerId | "own" | null {
   if (!mayBeCollected(table.n, table.params.roundMs)) return null;

@@ -29,8 +29,8 @@ import { votingSeats } from "./absence";
 import { signApproval, submitIfApproved } from "./approvals";
 
 /**
- * Signs and submits the motions that are ready. Call when the tip, a peer, an approval, or a peer's standing (its
- * report of its operator's requests) has changed.
+ * Signs and submits the motions that are ready. Call when the tip, a peer or an approval has changed, and when a peer
+ * reports a change in its operator's requests.
  */
 export function pumpMotions(context: Context): void {
   const { node } = context;
@@ -74,9 +74,8 @@ export function requestersOf({ core, seating, peers }: NodeState, motionId: stri
 }
 
 /**
- * Returns the expiry height for the change that carries out a motion. The validators must all sign the same change, so
- * the tip is rounded to a multiple of `UNTIL_STEP`. For example, tips 0 to 127 give 256, and tips 128 to 255 give 384.
- * Validators disagree only while their tips lie in different intervals.
+ * Returns the expiry height for the change that carries out a motion. All validators must sign the same change, so the
+ * result moves only once every `UNTIL_STEP` heights. For example, tips 0 to 127 give 256, and tips 128 to 255 give 384.
  */
 const untilOf = (tip: Height): Height => (Math.floor(tip / UNTIL_STEP) + 2) * UNTIL_STEP;
 const UNTIL_STEP = ASK_HEIGHTS_MAX / 2;
@@ -135,11 +134,11 @@ export function obstacleOf(context: Pick<Context, "node" | "features">, motion: 
 }
 
 /**
- * Submits the approved change if it is this validator's turn, which is when the tip's height mod n equals its seat. If
- * an earlier submission became final without taking effect, the validator submits the change again.
+ * Submits the approved change if it is this validator's turn. The turn belongs to seat `tip.height % n`. If an earlier
+ * submission became final without taking effect, the validator submits the change again.
  *
- * The validators take turns so that the log normally gets only one copy of the change. The turns rotate over all n
- * seats, not just over the motion's supporters, because a faulty validator can lie about being a supporter.
+ * The validators take turns so that the log normally gets only one copy of the change. All n seats get a turn, because
+ * a faulty validator can lie about whether it supports the motion.
  */
 function submitInTurn(context: Context, open: MotionChange): void {
   const { node } = context;
@@ -155,11 +154,10 @@ function submitInTurn(context: Context, open: MotionChange): void {
 }
 
 /**
- * The length of the salt in the transaction that carries out a motion (an amendment or a removal). The salt lets a
- * validator submit the same change again under a new transaction ID.
+ * The length of the salt in a motion's transaction. The salt lets a validator submit the same change again under a new
+ * transaction ID.
  *
- * Resubmitting can be necessary because a change takes effect only as the first transaction of a block. A proposer that
- * opposes the change can put it second, so that its ID becomes final without effect. With 16 bytes of salt, such a
- * proposer cannot use up all the IDs.
+ * A change takes effect only as the first transaction of a block. A hostile proposer can put the change second, which
+ * uses up the ID without effect. With 16 bytes of salt, the IDs cannot run out.
  */
 const SALT_BYTES = 16;

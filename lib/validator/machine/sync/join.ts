@@ -1,9 +1,13 @@
 /**
- * P22: lets a node join a network in bounded time, however long the chain is (genesis version 3). The node asks one
- * peer for the validator set changes that it has missed, and then for an anchor. An anchor is a final block that lies
- * at least one deduplication window (the recent transactions that a new block must not repeat) behind the peer's tip. The node
- * restarts its log at the anchor, and catchUp.ts downloads the later blocks. anchorCheck.ts checks the responses, and
- * lib/protocol/sync/anchoring.ts chooses the peer.
+ * P22: lets a node join a network in bounded time, however long the chain is. Needs genesis version 3.
+ *
+ * The node asks one peer for the validator set changes that it has missed, and then for a final block to start from,
+ * called the anchor. The node restarts its log at the anchor, and catchUp.ts downloads the later blocks.
+ *
+ * The anchor lies at least one deduplication window behind the peer's tip. The node needs that window, because a new
+ * block must not repeat a transaction in it.
+ *
+ * anchorCheck.ts checks the responses, and lib/protocol/sync/anchoring.ts chooses the peer.
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -31,9 +35,8 @@ import { checkAnchor, checkSteps, judgeAnchor } from "./anchorCheck";
 import { writeFinal } from "./finalize";
 
 /**
- * A special value for `from` in a `verifyRange` effect. That effect normally verifies the signatures of a range of
- * blocks that starts at height `from`. With this value, it verifies those of a `wantAnchor` response. The two uses
- * cannot be confused, because no range starts at height 0.
+ * The value of `from` in a `verifyRange` effect that verifies a `wantAnchor` response. Normally `from` is the first
+ * height of a range of blocks, and so is never 0.
  */
 export const ANCHOR_CHECK: Height = 0;
 /**
@@ -42,9 +45,8 @@ export const ANCHOR_CHECK: Height = 0;
  */
 const HOLD_MS = 2_000;
 /**
- * The extra time that the node waits before it skips ahead to an anchor, if too few validators confirm that they have
- * pruned the node's next block (see {@link wantedFrom}). A peer that claims to have pruned the block may be lying, and
- * another validator may still deliver the block through ordinary sync.
+ * The extra wait before the node skips to an anchor, if too few validators confirm that they have pruned the node's
+ * next block. A peer may lie about pruning, and another validator may still deliver the block.
  *
  * The value is twice the longest request timeout, which is enough for a slow validator. An unresponsive validator
  * delays the node by no more than this time.
@@ -67,8 +69,8 @@ export function pumpJoin(context: Context): void {
   if (needsEveryBlock(node)) return reportIfPruned(context);
   const logSizeMin = wantedFrom(context);
   if (logSizeMin === null) return;
-  // An anchor lies a whole deduplication window before the peer's tip, and a window spans at least `blocksMin` blocks.
-  // So a peer's anchor is useful only if the peer is more than `blocksMin` blocks ahead of this node.
+  // Ask only peers that are more than `blocksMin` blocks ahead, or that have pruned the next block. An anchor lies one
+  // deduplication window behind the peer's tip, and a window spans at least `blocksMin` blocks.
   const blocksMin = Math.max(2, Math.ceil(table.params.dedupWindow / table.params.maxBlockTxs));
   const ahead = [...sync.heads]
     .filter(([peer, head]) => head - core.tip.height > blocksMin || hasPruned(joining, peer, core.tip.height + 1))
@@ -98,15 +100,14 @@ function pumpAttempt(context: Context, attempt: Attempt): void {
   if (now.monotonicMs >= attempt.deadlineMs || !node.peers.has(peer)) endAttempt(context, attempt, true);
 }
 
-/** True while a new node should request no blocks, because it expects an anchor (a recent block to start from) soon. */
+/** True while a new node holds back its block requests, because it expects an anchor soon. */
 export const awaitsAnchor = ({ node: { joining, core }, now }: Context): boolean =>
   joining.attempt !== null && core.tip.height === 0 && now.monotonicMs < (joining.holdUntilMs ?? 0);
 
 /**
- * Decides when the node may skip ahead to an anchor (a recent block) at once, without first trying ordinary sync.
- * Skipping has a cost: it discards the node's history, and expires its pending transactions.
+ * Returns the log size that an anchor must have for the node to skip to it at once. Returns null if the node must try
+ * ordinary sync first. Skipping discards the node's history, and expires its pending transactions.
  * @param atMs the time at which the age of the node's tip is measured
- * @returns the log size that the anchor must have reached, or null if the node must try ordinary sync first
  */
 function eagerFrom({ sync, core, table, pool, retention, kept, execution }: NodeState, atMs: number): number | null {
   const { logSize, timestampMs } = core.tip;
@@ -122,8 +123,8 @@ function eagerFrom({ sync, core, table, pool, retention, kept, execution }: Node
   // history is that short if the node has only just joined, or if the chain was still short when the node was last
   // online.
   if (logSize - kept.logIndex <= 2 * window) return logSize + window;
-  // A node that prunes keeps about `retention.entries` recent log entries. If it is far enough behind, syncing block
-  // by block would end with all of its present history pruned anyway, so it may skip to an anchor.
+  // A node that prunes may skip if it is far enough behind. It keeps only about `retention.entries` log entries, so
+  // ordinary sync would prune all of its present history anyway.
   return retention.entries === null ? null : logSize + Math.max(window, retention.entries - window);
 }
 
@@ -139,9 +140,8 @@ function wantedFrom(context: Context): number | null {
   const { joining, core } = node;
   if (needsEveryBlock(node)) return null;
   const isPruned = [...joining.prunedBelow.keys()].some((peer) => hasPruned(joining, peer, core.tip.height + 1));
-  // While the node gives ordinary sync a last chance before skipping (`trial`), it requests no further anchor. The
-  // exception is a node that must fetch every block (`IN_ORDER`), such as a gateway. That node keeps requesting
-  // anchors, so that it can pick the newest one that any peer has.
+  // During a trial, most nodes request no further anchor. A new `IN_ORDER` node, such as a gateway, keeps requesting
+  // anchors, so that it can pick the newest one.
   const isDue = node.sync.wholeUntil === IN_ORDER || now.monotonicMs >= (joining.trial?.untilMs ?? 0);
   return isPruned && isDue ? core.tip.logSize : eagerFrom(node, now.wallMs);
 }
@@ -160,9 +160,8 @@ function isPruningConfirmed(context: Context): boolean {
 }
 
 /**
- * True if the node needs a chain without gaps (`IN_ORDER`), as a gateway or a replica does, and already has blocks.
- * Such a node must not skip ahead to a recent block (an anchor). While it has no blocks, it may still start at an
- * anchor, if no peer has the oldest blocks.
+ * True if the node must not skip to an anchor. A gateway or a replica needs a chain without gaps (`IN_ORDER`), so it
+ * may use an anchor only as its first block.
  */
 const needsEveryBlock = ({ sync, core }: NodeState): boolean => sync.wholeUntil === IN_ORDER && core.tip.height > 0;
 
@@ -220,9 +219,9 @@ export function onAnchorVerified(context: Context, valid: boolean): void {
 }
 
 /**
- * Restarts the log at the anchor (the recent block that a peer has sent), if the node still wants to skip to it.
- * @param needsHeaders true if one of the peer's validator set changes may be forged, and the node needs more headers to
- *   check it (P34). The node then postpones the skip, to leave time for downloading those headers.
+ * Restarts the log at the anchor, if the node still wants to skip to it.
+ * @param needsHeaders true if one of the peer's validator set changes may be forged (P34). The node then postpones the
+ *   skip, so that it can download the headers to check that change.
  */
 function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHeaders: boolean): void {
   const { block, certificate, grown, head } = opened;
@@ -241,9 +240,8 @@ function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHe
     const { trial } = node.joining;
     trial.anchorHeight = Math.max(trial.anchorHeight, height);
     if (now.monotonicMs < trial.untilMs + (isPruningConfirmed(context) ? 0 : UNCONFIRMED_MS)) return;
-    // A gateway (`IN_ORDER`) can skip to an anchor only once, so it accepts only the newest anchor that it has seen
-    // while waiting (`trial`). An older anchor could be a trap: if all other peers have pruned the blocks after it, the
-    // gateway would depend on the peer that sent it.
+    // A gateway (`IN_ORDER`) can skip only once, so it accepts only the newest anchor of the trial. Other peers may
+    // have pruned the blocks after an older anchor. The gateway would then depend on that anchor's sender.
     if (node.sync.wholeUntil === IN_ORDER && height < trial.anchorHeight) return;
   }
   const steps = attempt.steps.filter(({ header }) => header.height <= height);
