@@ -9,9 +9,8 @@ import type { VouchScope } from "./seatChange";
 import { type Motion, motionIdOf } from "./standing";
 
 /**
- * An operator's request, with only the fields that are needed to detect a conflict with another request. `leave` (hand
- * over the seat) and `revive` (restart a stuck table) have no fields, because a validator stores at most one request of
- * each of these two types.
+ * An operator's request, reduced to the fields that can reveal a conflict. `leave` and `revive` need no fields, because
+ * a validator stores at most one request of each of these types.
  */
 export type Decision =
   | { readonly type: "vouch"; readonly key: PublicKey; readonly scope: VouchScope }
@@ -46,9 +45,8 @@ export const sharesSubject = (later: Amendment, earlier: Amendment): boolean =>
   later.values.some(({ name }) => earlier.values.some((held) => held.name === name)) ||
   // Two amendments that name the same key conflict in two cases:
   // - Both change the same key list (`readers` or `submitters`).
-  // - The later one removes the key from one list, and the earlier one adds the key to the other list. For example, an
-  //   operator removes a reader. An older request to make that key a submitter would give the key read access again,
-  //   because submitters may read too (P42).
+  // - The later one removes the key from one list, and the earlier one adds it to the other list. For example,
+  //   submitters may read too (P42), so adding a removed reader to `submitters` would let it read again.
   later.keys.some(({ list, key, isListed }) =>
     earlier.keys.some((held) => held.key === key && (held.list === list || (held.isListed && !isListed))),
   ) ||

@@ -24,8 +24,8 @@ export function onMessage(context: StepContext, from: PeerId, message: VerifiedM
       failsDoubleSignCheck(context, message.proposal);
       return;
     case "vote":
-      // A vote for a later height cannot be counted yet, but is still checked for this validator's own signature. An
-      // own vote at a height that the validator has not reached shows that its store has lost data (P17).
+      // A vote for a later height cannot be counted yet, but it still gets the double-sign check (P17). If this
+      // validator signed that vote, the validator's store has lost data.
       if (message.vote.height > context.state.current.height) failsDoubleSignCheck(context, message.vote);
       else countVote(context, message.vote);
       return;

@@ -139,9 +139,8 @@ function setCertificate(round: Draft<RoundState>, certificate: Certificate): voi
 }
 
 /**
- * P18: passes evidence of equivocation to the runtime (the code that drives the consensus core), which stores and
- * forwards it. The runtime also identifies the offender: the evidence may be from an earlier height, and the core does
- * not know which validator held the seat at that height.
+ * P18: passes evidence of equivocation to the runtime, which stores and forwards it. The runtime also identifies the
+ * offender, because the core does not know which validator held a seat at an earlier height.
  */
 export const accuse = (context: StepContext, evidence: Evidence): void => emit(context, { type: "evidence", evidence });
 

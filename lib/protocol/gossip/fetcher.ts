@@ -26,10 +26,11 @@ export interface Fetcher<Id extends string> {
    */
   readonly gapMs: Map<PeerId, number>;
   /**
-   * The stream that this node is receiving, if any. A stream is a series of transactions that an observer (a non-voting
-   * peer) sends directly to all validators, without being asked. `peer` is the observer, and `atMs` is the time of its
-   * last delivery. `isAwaited` is true while this node waits for the stream to bring a proposed block's missing
-   * transactions, instead of requesting them.
+   * The stream that this node is receiving, if any. A stream is a series of transactions that an observer sends to all
+   * validators, without being asked.
+   * - `peer` is the observer.
+   * - `atMs` is the time of the observer's last delivery.
+   * - `isAwaited` is true while this node waits for the stream to bring a proposed block's missing transactions.
    */
   stream?: { readonly peer: PeerId; readonly atMs: number; isAwaited: boolean } | undefined;
   /**
@@ -67,7 +68,7 @@ interface Want {
    * block needs the ID any more, this peer becomes the `announcer` again.
    */
   formerAnnouncer?: PeerId;
-  /** Since when a block has needed the ID, on the monotonic clock. The next call of {@link due} sets this time. */
+  /** The time at which {@link due} first saw that a block needs the ID, on the monotonic clock. */
   neededAtMs?: number | undefined;
 }
 
@@ -84,9 +85,9 @@ const RETRY_PER_WANT_MS = 3;
 /** The maximum retry interval for an ID. */
 const RETRY_MAX_MS = 30_000;
 /**
- * How long the fetcher waits for a requested transaction while the peer is still delivering earlier ones. After this
- * time, it asks another peer. Asking sooner would probably produce a duplicate, because the transaction is likely to be
- * in the first peer's send queue. The wait is limited because a faulty peer can deliver slowly on purpose.
+ * How long the fetcher waits for a requested transaction while the peer is still delivering earlier ones. The
+ * transaction is probably in that peer's send queue, so a second request would produce a duplicate. After this time,
+ * the fetcher asks another holder if there is one, because a faulty peer can deliver slowly on purpose.
  */
 export const DELIVERING_MAX_MS = 5_000;
 /**
@@ -97,17 +98,15 @@ export const DELIVERING_MAX_MS = 5_000;
 export const BLOCK_DELIVERING_MAX_MS = 2_000;
 /**
  * How long a peer may deliver nothing before the fetcher stops waiting for its response. The wait is `gaps` times the
- * recent interval between the peer's deliveries, but at least `FETCH_RETRY_MS` and at most `maxMs`. `maxMs` is the time
- * that two messages of maximum size take at 500 kbit/s.
+ * recent interval between the peer's deliveries, but at least `FETCH_RETRY_MS` and at most `maxMs`. At 500 kbit/s, two
+ * 64 KiB messages of transactions take about `maxMs`.
  */
 const QUIET = { gaps: 4, maxMs: 2_000 } as const;
 /** An observer's stream of transactions counts as ended once the observer has delivered nothing for this long. */
 const STREAM_GAP_MS = 200;
 /**
- * How long the fetcher stops relying on streams after one has stalled. A stream is a series of transactions that an
- * observer sends unasked. Normally the fetcher waits for a stream to bring a block's missing transactions (see
- * {@link need}). If they do not arrive in time, the fetcher requests missing transactions at once for this long. This
- * applies to every peer's stream, because a peer could fake a stream and then reconnect under a new identity.
+ * How long the fetcher distrusts streams after one has stalled. During this time, {@link need} postpones no request.
+ * The distrust covers every peer's stream, because a peer could fake a stream and then reconnect under a new identity.
  */
 const STREAM_DOUBT_MS = 30_000;
 /** Ids that no block needs are dropped after this many requests. */
@@ -120,8 +119,8 @@ const ATTEMPTS_MAX = 5;
  */
 const WANTS_PER_ANNOUNCER_MAX = 4_096;
 /**
- * The maximum number of announcing peers that the fetcher remembers as sources (holders) of one ID. The list can grow
- * longer if a block needs the ID: when the known sources do not deliver, {@link due} adds the other peers one by one.
+ * The maximum number of holders that the fetcher records from announcements of one ID. If a block needs the ID and
+ * those holders do not deliver it, {@link due} adds further peers beyond this limit.
  */
 const HOLDERS_MAX = 8;
 
@@ -170,9 +169,8 @@ export function want<Id extends string>(
 /**
  * Records that a proposed block needs this transaction, so that the fetcher requests it.
  *
- * The request is postponed in one case: no peer has announced the transaction, and an observer (a non-voting peer) is
- * currently sending a stream of transactions to all validators. The proposal has then probably overtaken the
- * transaction, which is still queued in the stream. So the fetcher waits as if it had already asked that observer.
+ * The fetcher postpones the request if no peer has announced the transaction and an observer is sending a stream. The
+ * transaction is then probably still queued in that stream. The fetcher waits as if it had asked the observer.
  */
 export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: readonly PeerId[], nowMs: number): void {
   const { stream, byId, streamFailedAtMs = Number.NEGATIVE_INFINITY } = fetcher;
@@ -192,12 +190,10 @@ export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: r
 }
 
 /**
- * Records that the observer `peer` has sent another message of its stream, the transactions that it sends to all
- * validators unasked.
+ * Records another message of the stream that the observer `peer` is sending.
  *
- * The fetcher may be waiting for this stream to bring a block's missing transactions (see {@link need}). A message with
- * no wanted transaction ends that wait, because the stream has evidently moved past the missing transactions. The
- * fetcher must then request them.
+ * The fetcher may be waiting for this stream to bring a block's missing transactions (see {@link need}). If the message
+ * has no wanted transaction, that wait ends, because the stream has probably moved past the missing transactions.
  * @param wasWanted whether the message contained a transaction that this node was fetching
  * @returns true if the wait has ended, so that requests are now due
  */

@@ -41,9 +41,9 @@ export const HEADERS_MAX = 2_048;
 /** The maximum number of validator set changes in one response to `wantAnchor`: about 1 MiB with 64 seats. */
 export const ANCHOR_STEPS_MAX = 64;
 /**
- * The maximum number of Merkle tiles in one `anchor` message. The log's Merkle tree is stored in pieces called tiles,
- * each 8 levels high. The message has at most one tile per 8 levels, and the tallest possible tree has 53 levels above
- * its leaves.
+ * The maximum number of Merkle tiles in one `anchor` message. A tile holds 8 levels of the log's Merkle tree, and the
+ * message has at most one tile per 8 levels. Seven tiles cover the tallest possible tree, which has 53 levels above its
+ * leaves.
  */
 export const EDGE_TILES_MAX = 7;
 /** The maximum size of one Merkle tile in an `anchor` message. A completely filled tile has 10,880 bytes. */
@@ -64,9 +64,8 @@ export const PUSHED_TX_BYTES_MAX = KIB;
 export const OWN_PUSHED_TX_BYTES_MAX = 16 * KIB;
 
 /**
- * The protocol level that every node announces on every link, to show which of the newer messages it can decode. Only
- * peers that run the previous release read the number. Until a node has announced this level, those peers do not send
- * it:
+ * The protocol level that a node announces on every link. Only peers that run the previous release read the number.
+ * Such a peer waits for the announcement before it sends:
  * - the `standing` message, which reports the sender's software version and its operator's requests
  * - the blocks of a table whose parameters have changed
  */

@@ -52,17 +52,16 @@ export function respondToStatus(context: StepContext, from: PeerId, status: Stat
 }
 
 /**
- * P14: adopts the peer's `idleFrom` (the first height at which idle mode is allowed) if it is higher than this node's.
+ * P14: raises this node's `idleFrom` to the peer's value. `idleFrom` is the first height at which idle mode is allowed.
  *
  * The peer's value is untrusted, so it is capped at max(peer's height, this node's height) + `heightsUntilIdle`. An
- * honest peer never exceeds the cap, because it sets `idleFrom` to its own height + `heightsUntilIdle` whenever it sees
- * activity. A lying peer can prevent idle mode, but can do no other harm.
+ * honest peer never exceeds the cap. A lying peer can prevent idle mode, but can do no other harm.
  */
 function learnIdleFrom(context: StepContext, { height, idleFrom }: Status): void {
   const { current } = context.state;
   const heights = heightsUntilIdle(context.table);
-  // A Status from a peer that is far behind counts as activity, and postpones idle mode. Merely adopting that peer's
-  // `idleFrom`, as the code below does, would postpone nothing, because this node has already reached that height.
+  // Postpone idle mode if the peer is far behind. Adopting that peer's `idleFrom` would not be enough, because this
+  // node has already reached that height.
   if (height + heights <= current.height) postponeIdle(context, current.height);
   const believed = Math.min(idleFrom, Math.max(height, current.height) + heights);
   // The capped value can be lower than this node's `idleFrom`, which must not decrease.
@@ -86,10 +85,9 @@ function mayRespond(context: StepContext, id: PeerId, peer: PeerState, kind: key
 
 function respond(context: StepContext, to: PeerId, status: Status): void {
   const { current, tipCertificate } = context.state;
-  // P43: check whether the peer has missed a revival (the agreed restart of a stuck table) that may have abandoned the
-  // peer's tip. Such a revival jumps to a new range of round numbers (an era), so the peer's tip is then from an
-  // earlier era than this node's tip. In that case, send this node's finality certificate for the height of the peer's
-  // tip. The peer can then see whether it has a different block there.
+  // P43: if the peer's tip is from an earlier era than this node's tip, send this node's finality certificate for the
+  // height of the peer's tip. An era is a range of round numbers (era.ts), and only a revival starts a new one. That
+  // revival may have abandoned the peer's tip. The certificate shows the peer whether it has a different block.
   if (status.tipCertificate !== null && status.tipCertificate.round < eraStart(tipCertificate?.round ?? 0))
     emit(context, { type: "serveDecision", peer: to, height: status.height - 1 });
   if (status.height < current.height) return emit(context, { type: "serveDecision", peer: to, height: status.height });
@@ -104,9 +102,8 @@ function respond(context: StepContext, to: PeerId, status: Status): void {
     if (at.nullifyCertificate !== null && !bitmapHas(status.nullified, roundInEra(round)))
       emit(context, { type: "send", to, message: { type: "certificate", certificate: at.nullifyCertificate } });
   sendRound(context, to, status.round, status.seen);
-  // If the peer is in an earlier round, the certificates sent above will move it into this node's round. So send that
-  // round's proposal too. Without it, the peer would have to send a second Status, and the rate limit might block the
-  // response.
+  // If the peer is in an earlier round, also send the proposal of this node's round. The certificates above will move
+  // the peer into that round. The peer then needs no second Status, whose response the rate limit might block.
   if (status.round < current.round) sendRound(context, to, current.round, NOTHING_SEEN);
   // P5: if this validator has already broadcast its commitment for the next height (`ahead`), it sends that commitment
   // again, because the peer may not have been connected at the time of the broadcast.
@@ -139,11 +136,10 @@ function sendCommitment(context: StepContext, to: PeerId, round: Round): void {
 
 /**
  * Sends the votes that the peer may lack:
- * - This validator's own votes. Votes of rounds other than the peer's current round are left out if the peer already
- *   has the round's nullify certificate.
- * - Other validators' votes of the peer's current round. These are forwarded only if this validator is in a later
- *   round, or if its own round has timed out. Forwarding is the only way for two validators without a direct connection
- *   to get each other's votes (P26).
+ * - This validator's own votes of the peer's round.
+ * - This validator's own votes of any other round, unless the peer has that round's nullify certificate.
+ * - Other validators' votes of the peer's round, but only if this validator is in a later round or has timed out. Two
+ *   validators without a direct connection get each other's votes only in this way (P26).
  */
 function sendVotes(context: StepContext, to: PeerId, { round, nullified, seen }: Status): void {
   const { current } = context.state;

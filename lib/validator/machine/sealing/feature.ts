@@ -48,9 +48,8 @@ function respond(context: Context, { input: { type }, height }: Handled): void {
   const { node } = context;
   if (!node.table.params.sealedMax) return;
   pumpAnswering(context, node.core.tip.height > height);
-  // If this validator is delaying its proposal until more answers (validators' key shares) arrive, check whether the
-  // wait is over. Check only after the three input types below, because only they can bring new answers or add
-  // transactions to the mempool.
+  // If this validator is delaying its proposal until more answers arrive, check whether the wait is over. Only the
+  // three input types below can bring new answers or add transactions to the mempool.
   const mayEndWait = type === "lookedUp" || type === "written" || type === "envelopesAnswered";
   if (node.answering.isAwaited && mayEndWait) resumeBuild(context);
 }

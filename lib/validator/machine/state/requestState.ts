@@ -32,12 +32,12 @@ export interface Requests {
    */
   isPromising: boolean;
   /**
-   * Limits how many rounds this validator agrees to skip when a stuck table is restarted (a revival). A height has only
-   * a finite number of rounds, so a faulty validator must not be able to use them all up. The limit rises each time the
-   * operator requests a revival (requests/reviving.ts).
+   * Limits how far a revival can skip ahead, so that a faulty validator cannot use up a height's rounds. The limit
+   * rises each time the operator requests a revival (requests/reviving.ts).
    *
-   * Round numbers are grouped into ranges called eras. The value limits both the number of eras that are skipped, and
-   * the restart round's position within its era.
+   * Rounds are grouped into eras (era.ts). The value limits two things:
+   * - the number of eras that a revival skips
+   * - the position of the revival's round within its era
    */
   reach: number;
   /** The wall-clock time at which each request ends, by {@link requestIdOf}. */
@@ -46,12 +46,9 @@ export interface Requests {
   isChanged: boolean;
   /** The number of writes of requests that are not durable yet. */
   writes: number;
-  /** The last standing (the message that announces the operator's requests) that this node sent; null if none. */
+  /** The last standing that this node sent to its peers, or null if it has sent none. */
   told: Standing | null;
-  /**
-   * Limits how often the node announces a new standing (the message with its operator's requests) when only the vouches
-   * have changed ({@link VOUCH_NEWS_RATE}).
-   */
+  /** Limits how often the node sends a new standing if only the vouches have changed ({@link VOUCH_NEWS_RATE}). */
   readonly vouchNews: TokenBucket;
   /** True while the rate limiter `vouchNews` delays the announcement of changed vouches. */
   isVouchHeld: boolean;
@@ -103,9 +100,8 @@ export interface MotionChange extends OpenChange {
 }
 
 /**
- * P23: limits how often a node tells its peers that its vouches (the newcomers that its operator trusts) have changed.
- * A peer counts each such announcement as 51 messages against this node's message rate limit. If a script added vouches
- * in a loop, unlimited announcements would exhaust that limit, and the peers would delay this validator's votes.
+ * P23: limits how often a node tells its peers that its vouches have changed. A peer's rate limiter counts each such
+ * announcement as 51 messages. A flood of announcements would therefore make the peers delay this validator's votes.
  */
 export const VOUCH_NEWS_RATE: TokenRate = { burst: 8, perSecond: 1 };
 

@@ -94,11 +94,11 @@ export function checkAnchor(
   if (error !== undefined) return error;
   if (header.seatsAfter !== tableWith(node, steps, header.height + 1).setHash)
     return reject("wrong-set", `got block ${header.height} as an anchor, without the change that it makes`);
-  // If the anchor block itself changes the validator set, check that the peer has left no earlier change out of
-  // `steps`. The anchor's first transaction names the set that it replaces (`before`). That must be the set that
-  // `steps` lead to.
-  // The other checks can miss an omitted change. The anchor's header names only the new set, and the anchor's
-  // certificate still verifies if the omitted change replaced none of the signers.
+  // If the anchor changes the validator set, check that `steps` omit no earlier change. The anchor's first transaction
+  // names the set that it replaces, and `steps` must lead to that set.
+  //
+  // The other checks can miss an omitted change. The anchor's header names only the new set. The anchor's certificate
+  // still verifies if the omitted change replaced none of the signers.
   if (header.seatsAfter !== table.setHash && changeIn(body[0])?.change.before !== table.setHash)
     return reject("wrong-set", `got block ${header.height} as an anchor, without the change before it`);
   // The anchor must be at least one deduplication window older than the peer's tip. The node gets no transaction IDs
@@ -126,9 +126,9 @@ export function checkAnchor(
 }
 
 /**
- * P34: decides whether an anchor (a recent block to start from) is on the node's chain. Valid signatures do not prove
- * this, because former validators can sign a chain of their own. The node therefore compares the anchor with the
- * ancestry: the IDs of the blocks that lead to its trusted checkpoint (checkpoint.ts).
+ * P34: decides whether an anchor is on the node's chain. Valid signatures do not prove this, because former validators
+ * can sign a chain of their own. The node therefore compares the anchor with the ancestors of its trusted checkpoint
+ * (checkpoint.ts).
  * @returns a rejection, or one of these strings:
  * - `"ours"`: the anchor is on the chain.
  * - `"unconfirmed"`: the anchor is on the chain, but the last validator set change before the checkpoint may be forged.
@@ -166,12 +166,11 @@ export function judgeAnchor(
 }
 
 /**
- * P34: true if this validator set change is known to be on the node's chain, and so is not a forgery by former
- * validators. The change must have come with an anchor (a recent block to start from) that {@link judgeAnchor} has
- * accepted.
+ * P34: true if this validator set change is known to be on the node's chain. Call this only for a change whose anchor
+ * {@link judgeAnchor} has accepted.
  * - A change at or above the trusted checkpoint needs no further proof.
- * - A change below the checkpoint must be in a known ancestor block of the checkpoint. It is not enough that the change
- *   results in the right set, because former validators can sign a different block with the same result.
+ * - A change below the checkpoint must be in a known ancestor of the checkpoint. Comparing the resulting set is not
+ *   enough, because former validators can forge a different block with the same result.
  */
 export const isConfirmed = ({ checkpoint, catchUp }: NodeState, { certificate }: SeatStep): boolean =>
   certificate.height >= (checkpoint?.height ?? 0) ||

@@ -22,8 +22,8 @@ import { onReviewed, reviewLater } from "./review";
 /** How long a peer may take to respond before the next peer is asked. */
 export const RESPONSE_TIMEOUT_MS = 10_000;
 /**
- * The longest time that the fetcher waits for one peer's response. The timeout normally grows towards this value only
- * after a slow response. The fetcher uses the full value from the start in two cases:
+ * The longest time that the fetcher waits for one peer's response. The timeout is normally twice the last response
+ * time, and at least `RESPONSE_TIMEOUT_MS`. The fetcher waits for the longest time in two cases:
  * - There is only one peer to ask.
  * - Backfill may soon give up on the requested blocks, because the peers seem to lack them.
  */
@@ -170,9 +170,8 @@ function onUnserved(context: Context, job: Job): void {
 function giveUpOn(context: Context, job: Job, peer: PeerId): void {
   const { node } = context;
   if (node.peers.has(peer)) node.history.costs.set(peer, costOf(node, peer) + RESPONSE_TIMEOUT_MS);
-  // `turn.peer` is the peer that was asked most recently. If that is the peer that has failed, ask the next one.
-  // Otherwise the failure is a late, useless response from a peer that was asked earlier. In that case, go back to
-  // waiting for `turn.peer`, which must get its full timeout.
+  // If the most recently asked peer has failed, ask the next one. If an earlier peer has sent a late, useless response,
+  // keep waiting for the most recently asked peer (`turn.peer`), which must get its full timeout.
   const { turn, held } = job;
   if (turn === null || turn.peer === peer) return askNextPeer(context, job);
   [job.stage, job.held] = [turn, null];
@@ -246,9 +245,8 @@ function accept(context: Context, job: Job, { peer, tookMs, blocks: all }: Check
 function onStored(context: Context, job: Job, blocks: readonly FinalBlock[]): void {
   const { task } = job;
   const until = task.type === "newest" ? task.until : lastOf(blocks).header.height + 1;
-  // Schedule a background check of the unverified certificates that were just stored. Include the few blocks before
-  // `task.from`, because they may have lost their proof of finality. A block can be proven by a later block's
-  // certificate, and this write may have replaced that certificate with an unverified one.
+  // Schedule a background check of the unverified certificates that were just stored. Also check the few blocks before
+  // `task.from`. Their proof of finality may rely on a certificate that this write has replaced with an unverified one.
   if (blocks.some(({ certified }) => !certified))
     reviewLater(context, { from: Math.max(1, task.from - PROOF_BLOCKS_MAX + 1), until });
   if (task.type === "newest") readMissing(context);
