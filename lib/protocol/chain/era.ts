@@ -27,9 +27,8 @@ const CLOCK_START_MS = 1_735_689_600_000;
 const HOUR_MS = 3_600_000;
 
 /**
- * Converts a time to an era number: the hours since the start of 2025. When operators restart a stuck table in a new
- * era (a range of round numbers), the new era is at least this number. Time only advances, so the restart avoids the
- * eras of earlier restarts, even if no validator remembers those eras.
+ * Converts a time to an era number: the hours since the start of 2025. A revival's new era is at least this number. The
+ * revival thus avoids the eras of earlier revivals, even if no validator remembers them.
  *
  * The result is capped at half of `ERAS_MAX`, so that a clock set far in the future cannot use up all eras.
  */

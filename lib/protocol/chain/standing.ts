@@ -40,9 +40,8 @@ export interface Standing {
   readonly motions: readonly Motion[];
   readonly revival: RevivalStanding | null;
   /**
-   * The revival (restart of a stuck table) that the sender has promised to join, or null if there is none. For a
-   * revival at height h, the sender keeps filling in this field until block h + 2 is final, so that slower peers still
-   * learn of the revival.
+   * The revival that the sender has promised to join, or null. For a revival at height h, the sender reports it until
+   * block h + 2 is final, so that slower peers still learn of it.
    */
   readonly bound: Revival | null;
 }
@@ -63,8 +62,8 @@ export interface RevivalReport {
   /** The validators that do not take part in the revival, in ascending order. */
   readonly without: readonly PublicKey[];
   /**
-   * The round that the sender has reached at the height after `tipId`. If the sender has already agreed, in an earlier
-   * attempt at a revival, to resume voting in a higher round, the field holds that higher round.
+   * The sender's round at the height after `tipId`. If the sender has promised a higher round in an earlier attempt at
+   * a revival, the field holds that round instead.
    */
   readonly round: Round;
   /** The sender's newest finality vote at the height after `tipId`. */
@@ -86,8 +85,8 @@ export interface Revival {
    */
   readonly finalRound: Round | null;
   /**
-   * True once this validator has resumed voting, which it does only after all validators in the revival have stored
-   * ("promised") the same plan. While this field is false, the validator does not vote.
+   * True once this validator has resumed voting. The validator resumes only after all participants have promised the
+   * same plan.
    */
   readonly isOpen: boolean;
   /** True if this validator had lost its stored votes before the revival. */
@@ -151,9 +150,8 @@ export interface Stuck {
    */
   readonly lost: readonly Seat[];
   /**
-   * The validators that have their stored votes, but are in a different round from the others because of a revival (the
-   * agreed restart of a stuck table). A revival moves its participants to a new round. A validator that missed the
-   * revival, or has not completed it, is left behind.
+   * The validators that have their stored votes, but that a revival has separated from the others. A revival moves its
+   * participants to a new round. A validator is left behind if it missed the revival or has not completed it.
    */
   readonly apart: readonly Seat[];
   /**

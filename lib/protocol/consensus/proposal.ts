@@ -69,8 +69,7 @@ function countProposal(context: StepContext, proposal: Proposal): void {
  * Returns why the proposal is invalid, or undefined if it is valid. These checks do not depend on which certificates a
  * validator has, so every honest validator gets the same result.
  *
- * The returned text includes the signer's seat. A reader of the trace needs it there, because an invalid proposal is
- * not recorded as the round's proposal (`received`).
+ * The returned text names the signer's seat, because the trace event `refused` has no field for the seat.
  */
 function validateProposal(
   context: StepContext,

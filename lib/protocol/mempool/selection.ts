@@ -14,9 +14,9 @@ interface Limits {
 }
 
 /**
- * How often, in blocks, the proposer guards against a block that holds only answers. An answer is a transaction with a
- * validator's decryption shares, and answers normally go first. Once in this many blocks, if answers would fill the
- * whole block, the other transactions go first instead.
+ * Keeps answers from crowding out all other transactions. An answer is a transaction with a validator's decryption
+ * shares, and answers normally go first. Once in this many blocks, the other transactions go first if answers would
+ * fill the whole block.
  */
 const ANSWERS_LAST_EVERY = 4;
 
@@ -88,9 +88,9 @@ function turnsOf(pool: Pool, rotation: number): Turn[] {
 }
 
 /**
- * Iterates over a validator's mempool queue (lane), and skips the transactions that the validator has only forwarded
- * for an observer. They are in the observer's lane too, and should not delay the validator's own clients. Order is
- * still preserved: if B must follow a skipped transaction A, this function yields A before B.
+ * Iterates over a validator's lane, and skips the transactions that the validator has only forwarded for an observer.
+ * Those transactions are in the observer's lane too, and should not delay the validator's own clients. If B must follow
+ * a skipped transaction A, the function still yields A before B.
  */
 function* withoutForwarded(pool: Pool, entries: Iterable<Pooled>): Generator<Pooled, undefined> {
   const omitted = new Map<TxId, Pooled[]>();

@@ -57,15 +57,14 @@ export interface Boot {
   /** P36: true if the keys come from a key file. Such keys may have signed votes that this store has no record of. */
   readonly isOfKeyFile?: boolean;
   /**
-   * P44: if true, the validator does not wait for the timeout of round 0 when that round's leader seems to be offline.
-   * The option matters only at a table that pauses at the start of each round (`clearingMs`). Such a table is meant for
-   * teaching, and by default waits so that an audience can watch the round fail.
+   * P44: if true, the validator skips round 0 when that round's leader seems to be offline. The option matters only at
+   * a table with a clearing phase (`clearingMs`). Such a table is meant for teaching, and by default lets the audience
+   * watch the round time out.
    */
   readonly alwaysSkips?: boolean;
   /**
-   * P18: the stored evidence of equivocation (`image.evidence`), with the verified signer added to each piece. If this
-   * field is omitted, the node assumes that the signer is the validator that had the accused seat at the evidence's
-   * height.
+   * P18: the pieces of `image.evidence`, each with its verified signer. By default, the node takes the signer to be the
+   * validator that held the accused seat at that height.
    */
   readonly evidence?: readonly Accusation[];
   /** P24: the fork that the node's previous run detected. That run may have failed to store the fork. */

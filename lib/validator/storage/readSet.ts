@@ -39,23 +39,22 @@ export interface ReadSet {
   readonly tipHeight: Height;
   readonly missing: Span | null;
   /**
-   * The stored blocks that change the validator set, which must be spared when old history is deleted. They are read
-   * only if a batch makes the node jump ahead to a recent final block (an anchor), because that jump deletes the
-   * history before the block.
+   * The stored blocks that change the validator set. Read only if a batch jumps to an anchor, a recent final block. The
+   * jump deletes the older history, but must keep these blocks.
    */
   readonly setChanges: readonly SetChange[];
   /**
-   * The changes that repair damaged metadata records ({@link readMends}). The repairs are made only when the validator
-   * starts to recover from lost data, so this list is empty unless a batch sets `forgot` (votes may be missing).
+   * The changes that repair damaged metadata records ({@link readMends}). The store makes these repairs only when a
+   * batch sets `forgot`, which starts the recovery from lost votes.
    */
   readonly mends: readonly Change[];
 }
 
 /**
- * A stand-in for the value of the record `promised`, if that record is damaged. The first validators may need several
- * numbered attempts to agree on a genesis. `promised` holds the highest attempt that this validator has acknowledged,
- * and the store refuses a genesis from a lower attempt. The stand-in is higher than any real attempt, so the store
- * refuses every genesis.
+ * The value that replaces a damaged `promised` record. With this value, the store refuses every genesis.
+ *
+ * The first validators may need several numbered attempts to agree on a genesis. `promised` holds the highest attempt
+ * that this validator has acknowledged, and the store refuses a genesis from a lower attempt.
  */
 const DAMAGED_PROMISE = Number.MAX_SAFE_INTEGER - 1;
 
@@ -125,9 +124,9 @@ export function scopeOf(batches: readonly WriteBatch[], collects: boolean): Tabl
 
 /**
  * Reads the stored values that these batches depend on.
- * @param decided the height of the last final block that this store knows. Certificates and proposed blocks below this
- *   height are already deleted, so key scans start here. Starting at 0 would be slow: browsers build IndexedDB on
- *   LevelDB, which still visits deleted keys until it compacts its files.
+ * @param decided the height of the last final block that this store knows. Key scans start here, because older
+ * certificates and proposed blocks are already deleted. A scan from 0 would be slow, because IndexedDB can still visit
+ * deleted keys.
  * @param isAlone true if no other tab or process can have appended blocks
  */
 export async function loadReadSet(
@@ -168,12 +167,12 @@ export async function loadReadSet(
 
 /**
  * P17: returns the changes that repair two metadata records, if they are damaged:
- * - `revival` holds the plan to restart a network that can no longer form a quorum. A damaged record is deleted.
- * - `promised` holds the number of the last attempt to agree on a genesis that this validator acknowledged. A damaged
- *   record is overwritten with {@link DAMAGED_PROMISE}.
+ * - `revival` holds the plan for restarting a stuck table. A damaged record is deleted.
+ * - `promised` holds the highest genesis attempt that this validator has acknowledged. A damaged record is overwritten
+ *   with {@link DAMAGED_PROMISE}.
  *
- * Without the repair, the validator would find the same damage at every start, and go through recovery each time. The
- * validator still recovers once, because the same write sets `forgot`, the flag that says votes may be missing.
+ * The same write sets `forgot`, so the validator still goes through recovery once. Without the repair, it would go
+ * through recovery at every start.
  */
 async function readMends(reader: Reader): Promise<Change[]> {
   const revival = open("marks", "revival", revivalRecord, await reader.get("marks", "revival"));

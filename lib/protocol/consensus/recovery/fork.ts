@@ -26,14 +26,14 @@ export function haltIfForked(context: StepContext, certificate: FinalityCertific
 }
 
 /**
- * P43: true if a revival (the agreed restart of a stuck table) has abandoned the block of a peer's certificate,
- * `theirs`. This node then ignores that certificate, although it conflicts with this node's own certificate, `held`.
+ * P43: true if a revival has abandoned the block of the peer's certificate. This node then ignores that certificate.
  *
- * A revival that may abandon final blocks jumps to a new range of round numbers, called an era. So if the two
- * certificates are from different eras, the older certificate is for an abandoned block:
+ * A revival that may abandon final blocks jumps to a new era, a new range of round numbers. If two conflicting
+ * certificates are from different eras, the older one is for an abandoned block:
  * - If `theirs` is from before this node's newest era, the result is true.
- * - Otherwise this node has missed the revival, and its own block is the abandoned one. The result is false, and the
- *   caller halts the node.
+ * - Otherwise this node has missed the revival, and its own block is the abandoned one. The caller halts the node.
+ * @param held this node's certificate
+ * @param theirs the peer's certificate, which conflicts with `held`
  */
 export const isOverruled = (state: State, held: FinalityCertificate, theirs: FinalityCertificate): boolean =>
   eraOf(theirs.round) !== eraOf(held.round) && theirs.round < firstRoundOf(state);

@@ -31,9 +31,9 @@ import { expireReserved, isInStoredWindow, isStale, withinWindow } from "./windo
  */
 const FULL_WAIT_MS = 15_000;
 /**
- * P23: how much this node's own user may have waiting in the admission queue. The limits equal the capacity of the
- * mempool's local lane. They do not apply to requests from a gateway's clients, because the gateway already limits the
- * memory for those requests before it reads them.
+ * P23: the limits on what this node's own user may have in the admission queue. They equal the capacity of the
+ * mempool's local lane. A gateway's clients are exempt, because the gateway already limits the memory for their
+ * requests.
  */
 const { txs: TXS_MAX, bytes: BYTES_MAX } = LANE_LIMITS.own;
 /** The request ID for a validator set change that this node submits itself. No client awaits the response. */
@@ -95,12 +95,10 @@ function lookUp({ node, out }: Context, request: RequestId, entries: readonly En
 }
 
 /**
- * Handles the result of the store lookup that checks which of a request's transactions are already final.
+ * Handles the store's report of which of a request's transactions are already final.
  *
- * The lookup can miss a block that became final while the lookup ran. That is harmless, because
- * {@link settleSubmissions} marks the waiting transactions of each new block as final. The node does not repeat the
- * lookup for such a block, because on a slow store every repeat would miss another block. The node repeats the lookup
- * only if sync has skipped blocks in the meantime (`skippedTo`).
+ * Repeats the lookup only if sync has skipped blocks in the meantime (`skippedTo`). The lookup can also miss other new
+ * blocks, but {@link settleSubmissions} marks the transactions of those blocks as final.
  */
 export function onSubmitLookedUp(
   context: Context,
@@ -133,8 +131,8 @@ function notePlaces(node: NodeState, entries: readonly Entry[], places: readonly
 }
 
 /**
- * Runs when a block has made these IDs final. Sets `isFinal` on the matching transactions in the admission queue, so
- * that their earlier lookup results stay valid however long the transactions wait.
+ * Sets `isFinal` on the waiting submissions that a new block has made final. When a submission arrives, the node asks
+ * the store whether it is already final. This function keeps that result current while the submission waits.
  */
 export function settleSubmissions({ admission }: NodeState, ids: readonly TxId[]): void {
   if (admission.turns.size === 0 || ids.length === 0) return;
@@ -152,8 +150,8 @@ export function onWithdraw({ node: { admission } }: Context, request: RequestId)
 }
 
 /**
- * Moves waiting submissions into the mempool. Runs after every input, because a block, a lookup, a write or the end of
- * the startup hold on submissions (hold.ts) can each unblock the queue.
+ * Moves waiting submissions into the mempool. Runs after every input, because many events can unblock the queue: a
+ * block, a lookup, a write, or the end of the startup delay (hold.ts).
  */
 export function admitWaiting(context: Context): void {
   const { node, now } = context;
@@ -187,8 +185,8 @@ function takeTurns(context: Context): Storing[] {
     const entry = present(request.entries[request.next], "a transaction that waits");
     // Skip this client for now in either of these cases:
     // - The store has not yet reported which of the request's transactions are final.
-    // - The client resubmits an old final transaction, and the store would ignore it as a duplicate. Resubmitting is
-    //   allowed once the transaction has left the deduplication window, but the store's window lags behind the node's.
+    // - The store would still ignore the transaction as a duplicate, because the store's deduplication window lags
+    //   behind the node's. The transaction's earlier copy has already left the node's window, so `isFinal` is false.
     if (!request.isLookedUp || (!entry.isFinal && isInStoredWindow(node, entry.oldIndex))) continue;
     // Stop at the first transaction that does not fit. It could wait forever if smaller transactions went ahead.
     if (room <= 0 || isLaneFull(node, entry.tx)) break;
@@ -225,9 +223,8 @@ function take(context: Context, request: RequestId, { retryFrom, isCovered }: Re
 /**
  * Submits a validator set change as a transaction of this node, and returns the transaction's ID.
  *
- * A change takes effect only as the first transaction of a block. If it becomes final in another position, the node
- * must submit it again under a new ID. The transaction's salt is therefore taken from the ID of the newest block, so
- * that a later attempt normally gets a different transaction ID.
+ * The salt comes from the newest block's ID, so a later attempt normally gets a new transaction ID. The node needs a
+ * later attempt if the change becomes final without effect. A change takes effect only as a block's first transaction.
  * @param saltBytes the length of the salt. If the table's `submitters` rule excludes this node, its peers accept a salt
  * of at most one byte (P19).
  */
@@ -244,9 +241,9 @@ export const isChangePending = ({ admission, pool }: NodeState, id: TxId | null)
   id !== null && (admission.changes.has(id) || pooledTx(pool, id) !== undefined);
 
 /**
- * Adds this node's own validator set change to the mempool, unless the store lookup has found that the change is
- * already final. That can happen because any node can put a copy of the change into a block. A final transaction in the
- * mempool would make every proposal of this validator invalid.
+ * Adds this node's own validator set change to the mempool, unless the change is already final. Another node may have
+ * put a copy of the change into a block. A final transaction in the mempool would make every proposal of this validator
+ * invalid.
  *
  * A change bypasses the admission queue, and is accepted even if the log is too full for other transactions (P29).
  */
@@ -298,8 +295,8 @@ function isNextTooLarge(node: NodeState): boolean {
 }
 
 /**
- * If the local lane (the mempool's queue for this node's own clients) has been full for `FULL_WAIT_MS`, refuses all
- * waiting submissions. They are refused together, so that no submission overtakes an earlier one that was refused.
+ * Refuses all waiting submissions if the mempool's lane for this node's clients has been full for `FULL_WAIT_MS`.
+ * Refusing them together keeps a later submission from overtaking a refused one.
  */
 function watchFullLane(context: Context): void {
   const { node, now } = context;

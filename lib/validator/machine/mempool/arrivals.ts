@@ -76,10 +76,9 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
       return;
     }
     const id = txIdOf(node.table.networkId, tx);
-    // `claimed` is the predecessor that the peer names: the transaction that must be ordered before this one. If the
-    // peer is not allowed to submit (`submitters`), ignore its claim and use "none". Always keep the value "unknown",
-    // because it keeps the transaction out of the mempool. A peer sends "unknown" when it merely relays a transaction
-    // from a proposed block, and the peer may not have verified that transaction.
+    // `claimed` is the predecessor that the peer names. If the peer may not submit (`submitters`), use "none" instead.
+    // Never replace "unknown", because that value keeps a possibly unverified transaction out of the mempool. A peer
+    // sends "unknown" when it only relays a transaction from a proposed block.
     const claimed = message.after?.[i] ?? "unknown";
     const predecessor = isAllowed || claimed === "unknown" ? claimed : "none";
     const isWanted = node.mempool.wants.byId.has(id);
@@ -122,9 +121,9 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
 }
 
 /**
- * The maximum number of answers (transactions with a validator's key shares for sealed transactions) that this node
- * takes from one message. All of a validator's answers for one block fit within the limit. If a message has more
- * answers, this node ignores the excess, and the sender resends those answers later.
+ * The maximum number of answers that this node takes from one message. An answer is a transaction with a validator's
+ * decryption shares. All of a validator's answers for one block fit within the limit. This node ignores any further
+ * answers, and the sender resends them later.
  */
 const ANSWERS_PER_MESSAGE_MAX = 128;
 
@@ -149,8 +148,8 @@ export function onAnswersVerified(context: Context, { ids, purpose }: Delivery, 
 }
 
 /**
- * Passes each waiting validator set change to {@link onTransactions} again, once its signatures have been checked. A
- * change waits in `peer.change` during that check if it came from a peer that may not submit ordinary transactions.
+ * Passes validator set changes to {@link onTransactions} again, once their signatures have been checked. These changes
+ * come from peers that may not submit ordinary transactions. Each change waits in `peer.change` during the check.
  */
 export function deliverChanges(context: Context): void {
   for (const [from, peer] of context.node.peers) {
@@ -163,10 +162,13 @@ export function deliverChanges(context: Context): void {
 }
 
 /**
- * True if the node can stop requesting a transaction, now that this peer has sent it. If the node needs the transaction
- * for a proposed block, any copy is enough. Otherwise the node keeps asking until the transaction is in the mempool, or
- * until every peer that has the transaction has sent it. One copy is not always enough, because a faulty peer can keep
- * its copy out of the mempool by naming a false predecessor (a transaction that must come first).
+ * True if the node can stop requesting a transaction that this peer has just sent. That holds in three cases:
+ * - The node needs the transaction for a proposed block, so any copy is enough.
+ * - The transaction is in the mempool.
+ * - Every peer that has the transaction has sent it.
+ *
+ * Otherwise the node keeps asking, because a faulty peer can name a false predecessor to keep its copy out of the
+ * mempool.
  */
 function endsRequest({ pool, mempool }: NodeState, from: PeerId, id: TxId): boolean {
   const wanted = mempool.wants.byId.get(id);
@@ -191,13 +193,11 @@ export function onDelivered(
   const added: TxId[] = [];
   const orphans: TxId[] = [];
   let isFull = false;
-  // The store lookup recognizes a final transaction only within the deduplication window (the newest log entries).
-  // `isTooOld` is true if the lookup may have missed a final transaction: either the window has moved too far since the
-  // peer sent the message, or this node lacks part of the window.
+  // `isTooOld` is true if the lookup may have missed a final transaction. The lookup covers only the deduplication
+  // window. The window may have moved too far since the peer sent the message, or this node may lack part of it.
   const isTooOld = isStale(node, pendingAt) || !hasWindow(node);
-  // If the table's `submitters` rule excludes this peer, `txs` can only be validator set changes. The loop below checks
-  // again that each change is new, because the same change with another salt (and so another ID) may have entered the
-  // mempool during the lookup.
+  // A peer that the `submitters` rule excludes can deliver only validator set changes. The loop below checks again that
+  // each change is new. During the lookup, the same change may have entered the mempool under another ID.
   const isAllowed = mayDeliver(node, node.peers.get(from));
   for (let i = 0; i < txs.length; i++) {
     const tx = txs[i] as Transaction;
@@ -217,11 +217,10 @@ export function onDelivered(
     // P40: check the namespace again. During the lookup, an amendment may have enabled sealed transactions, which
     // reserves a namespace for the validators.
     if (isReserved(node.table.params, tx)) continue;
-    // Detect a transaction that is buffered ("held") to wait for a predecessor that is already final. Such a
-    // transaction is called an orphan. Example: the peer's order is A, B, C. C names B as its predecessor, and B is
-    // final, but A may still be pending and must come before C. So request C again at once: the response names C's
-    // current predecessor. If the peer names B a second time, the peer is behind, and this node asks again only after
-    // the next block.
+    // If a buffered transaction waits for a predecessor that is already final, request the transaction again at once.
+    // The response names its current predecessor. Example: the peer's order is A, B, C, and only B is final. C must
+    // then wait for A.
+    // If the peer names B a second time, the peer is behind. This node then asks again only after the next block.
     const isNewOrphan = isAfterFinal && awaitedBy(node.mempool.early, from, id) !== predecessor;
     const outcome = offer(node.pool, node.mempool.early, from, lane, arrival);
     if (outcome === "held" && isNewOrphan) orphans.push(id);
@@ -264,12 +263,11 @@ export function releaseEarly(context: Context): void {
 const GAP_RATE = { burst: 16, perSecond: 4 } as const;
 
 /**
- * Asks a peer for transactions that the mempool already has from other peers ("gaps"). Example: this peer has sent B,
- * and says that A must come first. B stays buffered until this same peer has delivered A, even if another peer has
- * already delivered A. A is then a gap.
+ * Asks a peer for its "gaps". Example: the peer has sent B, and says that A must come first. B stays buffered until
+ * this same peer delivers A. If the mempool already has A from another peer, A is a gap.
  *
- * Sends no request if each of the peer's buffered transactions is also in the mempool or in a proposed block, because
- * those transactions can become final anyway.
+ * Sends no request if every buffered transaction of the peer is also in the mempool or in a proposed block. Such
+ * transactions can become final anyway.
  */
 function requestGaps(context: Context, from: PeerId): void {
   const { pool, peers } = context.node;
@@ -283,20 +281,21 @@ function requestGaps(context: Context, from: PeerId): void {
 }
 
 /**
- * Requests the orphans from their senders again, after a block has become final. An orphan is a buffered transaction
- * whose predecessor (the transaction that must come before it) is now final. The orphan may still have to wait for an
- * even earlier transaction, and the sender's response names that transaction.
+ * Requests the orphans from their senders again. Runs after a block has become final.
+ *
+ * An orphan is a buffered transaction whose predecessor is final. An even earlier transaction may still be pending, and
+ * the sender's response then names that transaction as the new predecessor.
  */
 export function requestOrphans(context: Context): void {
   for (const [from, ids] of takeOrphans(context.node.mempool.early)) requestAgain(context, from, ids);
 }
 
 /**
- * Asks a peer to send transactions that this node already has. The node needs the response because it names each
- * transaction's predecessor, the transaction that must come before it.
+ * Asks a peer to resend transactions that this node already has. The response names each transaction's current
+ * predecessor.
  *
- * Sends at most one message, and drops the IDs that do not fit. An honest peer never causes that many IDs: for each
- * queue of that peer's mempool, at most one transaction is buffered here behind an already final predecessor.
+ * Sends at most one message, and drops the IDs that do not fit. An honest peer's orphans always fit, because each queue
+ * of its mempool causes at most one orphan.
  */
 function requestAgain(context: Context, from: PeerId, ids: readonly TxId[]): void {
   if (ids.length > 0) sendTo(context, [from], { type: "want", ids: ids.slice(0, IDS_PER_MESSAGE_MAX) });
@@ -326,9 +325,8 @@ export function onAnnounce(context: Context, from: PeerId, ids: readonly TxId[])
   // transaction before, but that request or its response may have been lost.
   for (const id of announced) noteGap(node.pool, node.mempool.early, from, id);
   requestGaps(context, from);
-  // A buffered transaction waits for its predecessor, the transaction that must come before it. If the peer no longer
-  // announces the predecessor, the predecessor may be final or expired at the peer, and will then never arrive. So
-  // request the buffered transaction again: the response names its current predecessor.
+  // Request a buffered transaction again if the peer no longer announces its predecessor. That predecessor may be final
+  // or expired at the peer, and would then never arrive. The response names the current predecessor.
   const isOrphan = (id: TxId): boolean => {
     const awaited = awaitedBy(node.mempool.early, from, id);
     return awaited !== null && !announced.has(awaited) && !isHeld(node.mempool.early, from, awaited);

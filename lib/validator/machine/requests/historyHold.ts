@@ -1,10 +1,9 @@
 /**
- * P32: delays a validator's departure while this node is still backfilling (downloading the blocks that it skipped),
- * because the leaving validator may have the only copy of those blocks (P22). The delay applies only if both of these
- * conditions hold:
+ * P32: delays a validator's departure while this node is still backfilling old blocks (P22). The leaving validator may
+ * have the only copy of those blocks. The delay applies only if both of these conditions hold:
  * - The leaving validator is connected, and has not failed to serve the blocks.
- * - The leaving validator has approved the change itself. Without this condition, a faulty validator could use its
- *   blocks to delay a removal that the other operators have requested.
+ * - The leaving validator has approved the change itself. Otherwise a faulty validator could use its blocks to delay
+ *   its own removal.
  */
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { Obstacle } from "@/lib/validator/machine/state/context";

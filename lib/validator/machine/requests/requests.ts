@@ -99,9 +99,9 @@ function announceStanding(context: Context): void {
   const { requests } = node.seating;
   const { told, vouchNews } = requests;
   const standing = standingOf(node);
-  // Send nothing if the standing equals the last one that was broadcast (`told`). Make an exception if the rate limit
-  // has delayed a broadcast (`isVouchHeld`): the vouches may have changed from A to B and back to A during the delay. A
-  // peer that connected in between has then received B, and must be told A.
+  // Send nothing if the standing equals the last broadcast one (`told`), unless the rate limit has delayed a broadcast.
+  // During the delay, the vouches may have changed from A to B and back to A. A peer that connected meanwhile may have
+  // received B, and must be told A.
   if (!requests.isVouchHeld && (told === null ? isBlank(standing) : isSame(standing, told))) return;
   requests.isVouchHeld = false;
   if (told !== null && isSame({ ...standing, vouched: told.vouched }, told)) {
@@ -115,11 +115,9 @@ function announceStanding(context: Context): void {
 const isSame = (a: Standing, b: Standing | undefined): boolean => JSON.stringify(a) === JSON.stringify(b);
 
 /**
- * Writes the operator's requests to the store. A request to revive a stuck table is stored together with this
- * validator's report of its round and vote (reviving.ts).
- * @param promise further data for the same write, present if this validator has just promised to follow a revival plan
- * or has resumed voting. One write stores both, so that a crash cannot leave the promise from one revival next to the
- * report from another.
+ * Writes the operator's requests to the store. A revival request includes this validator's report (reviving.ts).
+ * @param promise the revival data to store, if this validator has just promised a plan or resumed voting. It shares the
+ * write with the requests, so that a crash cannot pair one revival's promise with another revival's report.
  */
 function store({ node, now, out }: Context, promise: WriteBatch | undefined): void {
   const { requests } = node.seating;
@@ -145,9 +143,8 @@ export function onRequestsStored({ seating: { requests } }: NodeState): void {
 }
 
 /**
- * Restores the operator's requests after a restart, and ends those that a validator set change has fulfilled or made
- * obsolete. The stored requests may predate such a change, because the node may have stopped just after the change, or
- * just after it skipped ahead to a recent block.
+ * Restores the operator's requests after a restart. Ends each request that a validator set change has fulfilled or made
+ * obsolete, because the node may have stopped before it could do so.
  */
 export function restoreRequests(node: NodeState, { setFrom, items, ignoringOlder, corrections }: StoredRequests): void {
   const { seating, table, sets } = node;
@@ -265,10 +262,10 @@ function isNewReader(node: NodeState, peer: Neighbour | undefined): boolean {
 }
 
 /**
- * P42: if the table restricts read access (`readers`), sends the peers this node's height and standing (its software
- * version and its operator's requests). A peer that has only just gained access has received neither.
- * @param peers the recipients; all peers by default. When handling a peer's message, pass only the peers whose access
- * the message can have changed, so that one message cannot trigger a broadcast (P23).
+ * P42: sends this node's height and standing to the peers, if the table restricts read access (`readers`). A peer that
+ * has only just gained access has received neither.
+ * @param peers the recipients; all peers by default. When handling a message, pass only the peers whose access it may
+ * have changed. One message must not trigger a broadcast (P23).
  */
 export function greetReaders(context: Context, peers: readonly PeerId[] = neighbours(context)): void {
   if (context.node.table.params.readers === undefined) return;
