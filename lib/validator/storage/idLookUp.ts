@@ -62,7 +62,8 @@ export function suspectsOf(
  * Checks on disk whether each suspect is really in the log. A suspect is a transaction ID that matched a run's Bloom
  * filter, and may be a false positive. For each ID in the log, writes the height and log position of its newest
  * occurrence into `places`.
- * @returns undefined if all suspects were checked. If a run is damaged, stops and returns a suspect of that run.
+ * @returns undefined if all suspects were checked. If a bucket cannot be read, stops and returns its suspect. The run
+ *   is then damaged, or was merged or pruned during the look-up.
  */
 export async function confirm(
   index: Runs,

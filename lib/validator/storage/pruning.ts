@@ -102,7 +102,7 @@ async function nextKept(reader: Reader, before: Kept, height: Height): Promise<K
  * Returns the changes that delete old history. `before` is where the stored history begins now, and `kept` is where it
  * will begin.
  *
- * The deleted key ranges begin at `before` rather than at 0, for speed. Browsers build IndexedDB on LevelDB, and until
+ * The deleted key ranges begin at `before` rather than at 0, for speed. Chromium builds IndexedDB on LevelDB, and until
  * LevelDB compacts its files, it still scans keys that were deleted earlier.
  * @param records the key range of the transaction ID records to delete
  * @param changes the blocks that change the validator set, which are never deleted

@@ -51,7 +51,8 @@ export interface ReadSet {
 }
 
 /**
- * The value that replaces a damaged `promised` record. With this value, the store refuses every genesis.
+ * The value that replaces a damaged `promised` record. With this value, the store refuses every new genesis, unless the
+ * batch also sets `forgot` (P36).
  *
  * The first validators may need several numbered attempts to agree on a genesis. `promised` holds the highest attempt
  * that this validator has acknowledged, and the store refuses a genesis from a lower attempt.

@@ -89,7 +89,7 @@ export function readSeatName(name: string): SeatName | null {
 }
 
 /**
- * P32: turns a validator's store into an observer's store, after the validator has handed its seat to a successor. The
+ * P32: turns a validator's store into an observer's store, after the validator was replaced or removed. The
  * signing key is replaced with a random key. The VRF secret is kept, because it is also the hash key of the store's
  * index of transaction IDs (runs.ts).
  */

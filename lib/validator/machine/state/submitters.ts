@@ -1,6 +1,7 @@
 /**
  * P19: decides which nodes may submit transactions. If the table (the network) sets the parameter `submitters`, a list
  * of keys, only validators and the holders of those keys may submit. Without the parameter, every node may submit.
+ * There are exceptions. For example, any node may deliver a validator set change (P31).
  */
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";

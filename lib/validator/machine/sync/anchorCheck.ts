@@ -166,8 +166,8 @@ export function judgeAnchor(
 }
 
 /**
- * P34: true if this validator set change is known to be on the node's chain. Call this only for a change whose anchor
- * {@link judgeAnchor} has accepted.
+ * P34: true if this validator set change is known to be on the node's chain. Call this only for a change that came
+ * with an anchor, and only after finding that anchor to be on the chain.
  * - A change at or above the trusted checkpoint needs no further proof.
  * - A change below the checkpoint must be in a known ancestor of the checkpoint. Comparing the resulting set is not
  *   enough, because former validators can forge a different block with the same result.

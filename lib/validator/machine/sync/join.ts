@@ -240,8 +240,8 @@ function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHe
     const { trial } = node.joining;
     trial.anchorHeight = Math.max(trial.anchorHeight, height);
     if (now.monotonicMs < trial.untilMs + (isPruningConfirmed(context) ? 0 : UNCONFIRMED_MS)) return;
-    // A gateway (`IN_ORDER`) can skip only once, so it accepts only the newest anchor of the trial. Other peers may
-    // have pruned the blocks after an older anchor. The gateway would then depend on that anchor's sender.
+    // A gateway (`IN_ORDER`) can skip only once, so it accepts only the newest anchor of the trial. A faulty peer could
+    // send an anchor so old that no other peer still has the next block. The gateway would then depend on that peer.
     if (node.sync.wholeUntil === IN_ORDER && height < trial.anchorHeight) return;
   }
   const steps = attempt.steps.filter(({ header }) => header.height <= height);
