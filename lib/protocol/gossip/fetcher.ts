@@ -170,7 +170,8 @@ export function want<Id extends string>(
  * Records that a proposed block needs this transaction, so that the fetcher requests it.
  *
  * The fetcher postpones the request if no peer has announced the transaction and an observer is sending a stream. The
- * transaction is then probably still queued in that stream. The fetcher waits as if it had asked the observer.
+ * transaction is then probably still queued in that stream, because proposals have priority on a link and can overtake
+ * their transactions. The fetcher waits as if it had asked the observer.
  */
 export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: readonly PeerId[], nowMs: number): void {
   const { stream, byId, streamFailedAtMs = Number.NEGATIVE_INFINITY } = fetcher;

@@ -43,7 +43,7 @@ const HEADERS_MAX = 16;
 
 /**
  * A signed genesis that `openRecord` has already verified. Every receipt of a table contains the same genesis. If a
- * receipt's genesis matches this one, the functions of this file skip decoding, encoding and verifying it.
+ * receipt's genesis has exactly these bytes, the functions of this file skip decoding, encoding and verifying it.
  */
 export interface KnownGenesis {
   readonly sealed: SignedGenesis;

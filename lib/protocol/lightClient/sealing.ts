@@ -10,8 +10,9 @@ import { isStamped } from "@/lib/protocol/chain/stamp";
 export type Placed = Pick<Receipt, "sealed" | "steps" | "height" | "tx">;
 
 /**
- * Returns the parameters to pass to `isEnvelope` for the receipt's transaction. Use `sealedMax` only to tell whether
- * sealing was enabled at the transaction's block. The actual limit at that block may have been different.
+ * Returns the parameters to pass to `isEnvelope` for the receipt's transaction. Use them for nothing else.
+ * Their `sealedMax` may differ from the value at the transaction's block. If the transaction is not an envelope,
+ * `sealedMax` may even be 0 although sealing was enabled.
  */
 export const sealingOf = (receipt: Placed): Pick<Params, "sealedMax"> =>
   sealingStep(receipt)?.params ?? receipt.sealed.genesis.params;

@@ -339,8 +339,8 @@ export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined
  * The chain can have a gap if this node sends `end` as part of another lane. For example, this lane holds A, B, C, and
  * the other lane holds only B. B then has no predecessor. If C named B, the receiver would not wait for A.
  *
- * The function therefore checks that the other lane has the same transactions up to `end`, in the same order. It checks
- * from the front of the lane, because the chain must stay complete when a transaction in the middle becomes final.
+ * The other lane must therefore contain this lane's transactions up to `end`, in the same order. The check starts at
+ * the front of the lane, because the chain must stay complete when a transaction in the middle becomes final.
  */
 function isCovered(pool: Pool, laneId: LaneId, end: TxId): boolean {
   const otherId = sendingLane(pool, end);

@@ -27,7 +27,7 @@ const ANSWERS_LAST_EVERY = 4;
  * selected transactions stay in the pool, because the round may fail.
  *
  * Each validator's decryption shares (its answers) have a separate lane, and these lanes normally go first. They too
- * give only one transaction per turn, so a faulty validator cannot fill the block with its answers.
+ * give only one transaction per turn, so a faulty validator cannot crowd out the other lanes with its answers.
  * @param rotation selects the lane that goes first. For fairness, it should change from block to block.
  */
 export function takeFromPool(pool: Pool, limits: Limits, rotation: number): Pooled[] {

@@ -107,7 +107,8 @@ export function extendAncestry(ancestry: Ancestry, headers: readonly Header[]): 
 
 /**
  * Returns the peer to ask for headers now, if any. The peers take turns. If a response is late, the node asks the next
- * peer too, so a faulty peer cannot stall the download.
+ * peer too, so a faulty peer cannot stall the download. A faulty peer can only delay each request to an honest peer.
+ * The delay is about a second, or twice the honest peer's `pageMs` if that is longer.
  * @param peers the peers that may be asked; all others are forgotten
  */
 export function nextSource(

@@ -59,7 +59,8 @@ export const EXECUTOR_BYTES_MAX = 320 * KIB;
 export const PUSHED_TX_BYTES_MAX = KIB;
 /**
  * A node pushes its own clients' transactions to its peers up to this size, and announces larger ones by ID. The limit
- * is higher than {@link PUSHED_TX_BYTES_MAX}, because no peer can have such a transaction yet.
+ * is higher than {@link PUSHED_TX_BYTES_MAX}, because no peer can have such a transaction yet. A node with a large
+ * backlog uses the lower limit instead (`ownPushedBytesMax`).
  */
 export const OWN_PUSHED_TX_BYTES_MAX = 16 * KIB;
 

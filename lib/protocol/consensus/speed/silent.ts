@@ -110,8 +110,8 @@ const hasVoted = ({ current }: State, seat: Seat): boolean =>
 function addMark(context: StepContext, seat: Seat, round: Round): void {
   const { bySeat, current } = context.state;
   if (bySeat.silent.some((each) => each.seat === seat)) return;
-  // Do not mark a validator that came back in the last `LAG_TICKS_MAX` ticks. It needs time to catch up, and would fall
-  // behind again if this node stopped waiting for it.
+  // Do not mark a validator that came back in the last `LAG_TICKS_MAX` ticks while more than `LAG_MAX` heights behind.
+  // It needs time to catch up, and would fall behind again if this node stopped waiting for it.
   if (tickOf(context) - (bySeat.returned?.get(seat) ?? -Infinity) <= LAG_TICKS_MAX) return;
   const [height, nowMs] = [current.height, context.now.monotonicMs];
   changeBySeat(context, { silent: [...bySeat.silent, { seat, height, markedMs: nowMs, toldMs: nowMs }] });
