@@ -67,8 +67,8 @@ export function translate(context: Context, effect: Effect): void {
       return onEvidence(context, effect.evidence);
     case "raiseFloor": {
       const { voteFloor } = effect;
-      // P17: store the vote floor. This validator never votes below that height again, so it cannot contradict votes
-      // that it has lost.
+      // P17: store the vote floor. This validator does not vote below that height, so it cannot contradict votes that it
+      // has lost. Only a revival can lower the floor (P43).
       // The flag `forgot` means that the validator still needs a floor. Clear the flag, unless a validator set change
       // is being written. A new set requires the validator to determine its floor again.
       const batch = { voteFloor, forgot: (node.finalized.writing?.set ?? null) !== null };

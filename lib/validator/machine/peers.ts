@@ -125,6 +125,7 @@ export function onHello(context: Context, from: PeerId): void {
   feed(context, { type: "peerUp", peer: from, seat: peer.seat });
   if (peer.isNear) feed(context, { type: "near", peer: from });
   // P19: announce this node's pending transactions only if the peer is a validator. As a last resort, an observer with
-  // no link to a validator announces to other observers. The `remind` timer does that later.
+  // no link to a validator announces to other observers. The `remind` timer does that later, because a validator's
+  // hello may still be on its way.
   if (peer.seat !== null) announceOwn(context, [from]);
 }

@@ -98,7 +98,8 @@ function lookUp({ node, out }: Context, request: RequestId, entries: readonly En
  * Handles the store's report of which of a request's transactions are already final.
  *
  * Repeats the lookup only if sync has skipped blocks in the meantime (`skippedTo`). The lookup can also miss other new
- * blocks, but {@link settleSubmissions} marks the transactions of those blocks as final.
+ * blocks, but {@link settleSubmissions} marks the transactions of those blocks as final. On a slow store, repeating the
+ * lookup after every new block would never end.
  */
 export function onSubmitLookedUp(
   context: Context,
@@ -115,7 +116,7 @@ export function onSubmitLookedUp(
   request.isLookedUp = true;
   request.isCovered = request.retryFrom === null || !isStale(node, request.retryFrom);
   notePlaces(node, request.entries, places);
-  // If each of the request's transactions is final or already stored in this node's mempool, respond at once. The
+  // If each of the request's transactions is final or already stored in the mempool's local lane, respond at once. The
   // request adds nothing to the mempool, so it need not wait for room or for its turn.
   if (request.entries.every(({ id, isFinal }) => isFinal || (isOwn(node.pool, id) && !node.pool.unwritten.has(id))))
     for (const entry of removeRest(node, id))

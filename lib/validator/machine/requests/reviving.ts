@@ -316,8 +316,8 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   if (!standings.every((each) => each !== null)) return;
   const plan = planOf(node, standings);
   // The plan may have changed since this validator promised it:
-  // - If an operator has made a new request, withdraw the promise and report again. Peers may have opened the old plan
-  //   and voted under it.
+  // - If an operator has made a new request, report again, because peers may have opened the old plan and voted under it.
+  //   `refresh` clears `promised`, but this validator still never returns to a round below the one that it promised.
   // - If only another participant's report has changed, keep this validator's report. A new report would change the
   //   plan again, possibly forever.
   // The second case is safe because of two rules. A promise fixes a participant's report, and a plan opens only when

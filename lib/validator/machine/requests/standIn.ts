@@ -168,8 +168,8 @@ export function submitOwn(context: Context, ask: SeatRequest): void {
 }
 
 /**
- * P36: true if this node is sure that its key had no seat when the node started. A key file can outlive its store, so
- * the key may have signed votes that a new store lacks.
+ * P36: true if this node is sure that its key never had a seat before the node started. A key file can outlive its
+ * store, so a key that had a seat may have signed votes that a new store lacks.
  *
  * Each validator reports the height that it is deciding. The node waits until its own tip has reached the heights that
  * a quorum reported. Any quorum will do, so one false report cannot block the node.

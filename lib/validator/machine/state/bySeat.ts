@@ -14,7 +14,7 @@ export interface BySeat {
   /**
    * P36: the first height that each validator has reported in a Status since this node started. Recorded only while the
    * node is unsure whether its key has voted before (`seating.mayHaveVoted`). To find out, the node syncs up to the
-   * heights that a quorum has reported. It has then seen every block that could have given its key a seat.
+   * heights that a quorum has reported. It has then seen every block that gave its key a seat before the node started.
    */
   readonly reported: Map<Seat, Height>;
   /**

@@ -62,7 +62,7 @@ export type NodeEffect =
   /** Sign a seat request or an approval with this node's signing key (P31). */
   | { readonly type: "signSeating"; readonly bytes: Bytes; readonly purpose: SeatingPurpose }
   /**
-   * Respond to a peer's sync request from the store (P22). With `count`, send that many blocks, or only their headers.
+   * Respond to a peer's sync request from the store (P22). With `count`, send up to that many blocks, or only their headers.
    * With `logSizeMin`, send an anchor: a recent block at which the peer can start its log.
    */
   | ({ readonly type: "serveRange"; readonly to: PeerId; readonly from: Height } & (

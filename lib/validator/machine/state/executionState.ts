@@ -30,7 +30,7 @@ export interface Execution {
   /**
    * The time at which the node stops waiting for its Ethereum executor. The end of the wait has two effects:
    * - The download of skipped blocks (backfill) proceeds, even if the executor is not ready.
-   * - The node may request a seat, even if the executor has never reported.
+   * - The node may request a seat, unless the executor's last report says that it is not ready.
    */
   readonly awaitedUntilMs: number;
   /** True if the node started with an empty store and no seat. Its executor then probably has no Ethereum state yet. */
