@@ -36,8 +36,8 @@ export interface EvmParams {
 export interface L1Params {
   readonly chainId: number;
   /**
-   * The time that this chain has to execute a deposit from Layer 1. If the chain misses the deadline, the portal (the
-   * bridge contract on Layer 1) freezes permanently.
+   * The time that this chain has to execute a deposit from Layer 1. If the chain misses the deadline, any account
+   * can permanently freeze the portal (the bridge contract on Layer 1).
    */
   readonly deadlineSeconds: number;
   /** The version of the portal, the bridge contract on Layer 1 (B5). Absent for version 1. */

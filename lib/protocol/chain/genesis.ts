@@ -1,5 +1,5 @@
 /**
- * The genesis (P1): the first validators and the parameters of a chain. Its hash is the network ID. Signed messages,
+ * The genesis (P1): the first validators and the parameters of a chain. Its hash is the network ID. Votes, proposals,
  * VRF inputs and transaction IDs all depend on the network ID, so they cannot be replayed on another chain.
  *
  * There are three genesis versions:

@@ -1,7 +1,7 @@
 /**
  * P19: what nodes do when the transaction log nears its maximum size, `maxLogSize` (genesis versions 1 and 2). Nodes
- * stop accepting and proposing ordinary transactions somewhat before that size, at the limits in this file. These
- * limits are local policy: another validator's block is valid as long as the log stays within `maxLogSize` (P20).
+ * stop accepting transactions somewhat before that size. In version 2, they also stop proposing ordinary ones early.
+ * These limits are local policy: another validator's block is valid as long as the log stays within `maxLogSize` (P20).
  */
 import type { Params } from "./params";
 
@@ -19,7 +19,7 @@ const FRACTION = 1 / 32;
 /** The maximum size of the reserve: the last log entries, which only changes of the validator set may use. */
 const RESERVE_MAX = 256;
 /**
- * The maximum size of the margin. Nodes stop accepting transactions this many log entries before proposers stop
+ * The maximum size of the margin. Nodes stop accepting transactions one margin before proposers stop
  * including them. An offline node does not see the log fill up, and keeps accepting transactions. The margin leaves
  * room for them: one mempool holds at most 32,768 transactions from its own clients.
  */

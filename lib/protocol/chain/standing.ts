@@ -81,12 +81,13 @@ export interface Revival {
   readonly round: Round;
   /**
    * Each participant in the revival reports its newest finality vote at `height`. This field is the highest round of
-   * those votes, or null if no participant has reported such a vote.
+   * those votes, or null if there is none. If the revival may lose final blocks, a vote counts only if its voter still
+   * has the block.
    */
   readonly finalRound: Round | null;
   /**
    * True once this validator has resumed voting. The validator resumes only after all participants have promised the
-   * same plan.
+   * same plan. While this field is false, the validator does not vote.
    */
   readonly isOpen: boolean;
   /** True if this validator had lost its stored votes before the revival. */

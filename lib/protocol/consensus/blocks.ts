@@ -44,7 +44,7 @@ export function onReplied(context: StepContext, blockId: BlockId): void {
 
 /**
  * P38: true if this validator must wait before it attests the block. On a table with sealed (encrypted) transactions,
- * each block needs the runtime's permission, which arrives as the input `answered`. The runtime may withhold the
+ * each new block needs the runtime's permission, which arrives as the input `answered`. The runtime may withhold the
  * permission, for example until this validator's decryption shares for earlier blocks are on the chain.
  */
 export const awaitsDecryptionAnswers = ({ state, table }: StepContext, blockId: BlockId): boolean =>

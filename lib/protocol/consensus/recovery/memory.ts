@@ -18,7 +18,7 @@ import { broadcastStatus } from "./status";
 
 /**
  * P17: a safety margin, in heights. A validator that has lost its stored votes asks the other validators for their
- * final heights, and adds this margin to the highest one. It never votes below the resulting height (its "vote floor").
+ * final heights. Its new "vote floor", the lowest height at which it may vote, is at least this far above the highest.
  * `collectFinalHeight` explains why 3 is enough.
  */
 const FORGOTTEN_HEIGHTS = 3;
@@ -164,7 +164,8 @@ function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Hei
   if (!raising) return;
   const voteFloor = Math.max(context.state.voteFloor, ...heights.values()) + FORGOTTEN_HEIGHTS;
   // Set the new floor now, before the runtime has stored it. If the validator set changes during the write, the
-  // recovery must start over. `isAwaitingFloor` reads the floor from the state to decide that.
+  // recovery must start over, because the floor is safe only for the set that reported the heights. `isAwaitingFloor`
+  // reads the floor from the state to decide that.
   editState(context).voteFloor = voteFloor;
   emit(context, { type: "raiseFloor", voteFloor });
 }

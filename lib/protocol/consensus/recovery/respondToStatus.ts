@@ -54,8 +54,8 @@ export function respondToStatus(context: StepContext, from: PeerId, status: Stat
 /**
  * P14: raises this node's `idleFrom` to the peer's value. `idleFrom` is the first height at which idle mode is allowed.
  *
- * The peer's value is untrusted, so it is capped at max(peer's height, this node's height) + `heightsUntilIdle`. An
- * honest peer never exceeds the cap. A lying peer can prevent idle mode, but can do no other harm.
+ * The peer's value is untrusted, so it is capped at max(peer's height, this node's height) + `heightsUntilIdle`. That
+ * is enough for any activity that the peer has seen itself. A lying peer can prevent idle mode, but can do no other harm.
  */
 function learnIdleFrom(context: StepContext, { height, idleFrom }: Status): void {
   const { current } = context.state;
