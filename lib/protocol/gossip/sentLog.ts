@@ -84,8 +84,8 @@ export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"],
 /**
  * True if this node should respond to a peer's request for a transaction or block. The node ignores the request while
  * an earlier copy may still be in transit. `isNews` and `isUrgent` can each justify a second copy anyway.
- * @param isNews gets the predecessor that the earlier copy named ({@link Copy.after}). Returns true if the transaction
- *   now has a different predecessor.
+ * @param isNews a callback that is called with the predecessor that the earlier copy named ({@link Copy.after}). The
+ *   callback must return true if this node would now name a different predecessor for the transaction.
  * @param isUrgent whether a consensus round depends on the transaction
  */
 export function takeRequest(

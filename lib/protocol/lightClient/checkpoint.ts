@@ -30,7 +30,8 @@ export function checkpointResultOf(
   const step = "steps" in proof ? proof.steps.find(({ header }) => header.height === height) : undefined;
   if (step === undefined) return "unknown";
   if (blockIdOf(step.header) !== blockId) return "contradicted";
-  // Trust a certificate above the checkpoint's height. The checkpoint's block is one of the proof's validator set
-  // changes, so the checkpoint confirms the new set and every later set in the proof.
+  // The checkpoint's block contains one of the proof's validator set changes, so the checkpoint confirms the new set
+  // and every later set in the proof. Trust a certificate above the checkpoint's height, because one of those sets
+  // signed it.
   return proof.certificate.height > height ? "connected" : "unknown";
 }

@@ -123,8 +123,9 @@ export async function verifyReceipt(
 }
 
 /**
- * Checks the height and the position in the block that the receipt states. `own` is the header of the transaction's
- * block, whose transactions are the last `own.txCount` of the `own.logSize` log entries.
+ * Checks two claims of the receipt: the height of the transaction's block, and the transaction's position in that
+ * block. `own` is that block's header. After the block, the log has `own.logSize` entries, and the last `own.txCount`
+ * entries are the block's transactions.
  */
 function checkPlace({ height, index, position }: Receipt, own: Header): Finding {
   if (height !== own.height) return fails(`got height ${height}, want ${own.height}`);

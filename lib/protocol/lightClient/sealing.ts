@@ -10,9 +10,11 @@ import { isStamped } from "@/lib/protocol/chain/stamp";
 export type Placed = Pick<Receipt, "sealed" | "steps" | "height" | "tx">;
 
 /**
- * Returns the parameters to pass to `isEnvelope` for the receipt's transaction. Use them for nothing else.
- * Their `sealedMax` may differ from the value at the transaction's block. If the transaction is not an envelope,
- * `sealedMax` may even be 0 although sealing was enabled.
+ * Returns parameters with one field, `sealedMax`: the maximum number of sealed transactions (envelopes) in a block.
+ *
+ * Use the result only to call `isEnvelope` on the receipt's transaction, because the number may differ from the limit
+ * at the transaction's block. If the transaction is not an envelope, the number may even be 0 although sealing was
+ * enabled.
  */
 export const sealingOf = (receipt: Placed): Pick<Params, "sealedMax"> =>
   sealingStep(receipt)?.params ?? receipt.sealed.genesis.params;

@@ -6,9 +6,10 @@
  * No signature covers the predecessor, so a peer can name a false one. Each peer therefore has its own buffer, and a
  * false predecessor delays only that peer's copy. The buffers are plain data that only these functions change.
  *
- * It is not enough that another peer has delivered the predecessor (S16). For example, peer X accepts A, B and C in
- * that order, and B is also submitted to peer Y. If B arrives from Y, C must still wait, because A may not have
- * arrived.
+ * It is not enough that another peer has delivered the predecessor, because that could break submission order (S16).
+ * For example, a client submits A, B and C to peer X in that order, and also submits B to peer Y. This node receives C
+ * from X, and B from Y. Y never saw A, so its copy of B names no predecessor. If that copy released C from the buffer,
+ * C could become final before A. C therefore waits until X has delivered A and B.
  */
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";

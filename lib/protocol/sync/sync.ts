@@ -240,9 +240,9 @@ export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: 
   const held = sync.ranges.get(range.from);
   if (count === 0) {
     sync.empty.set(peer, request.askedAtMs);
-    // Drop the downloaded range that follows the requested blocks, so that the next request can extend into its
-    // heights. The peer sent no blocks, but a longer request may succeed. A response must end with a certified block,
-    // and the peer may have a certificate only for a later block.
+    // The peer sent no blocks. A response must end with a certified block, and the peer may have a certificate only for
+    // a block after the requested ones, so a longer request may succeed. Drop the downloaded range that follows the
+    // requested blocks, so that the next request can extend into that range's heights.
     sync.ranges.delete(request.from + request.count);
   } else if (held === undefined || count > countIn(held.range)) sync.ranges.set(range.from, { peer, range });
   if (range.type === "range" && count > 0 && request.count > RANGE_BLOCKS_MAX)

@@ -66,8 +66,8 @@ export const OWN_PUSHED_TX_BYTES_MAX = 16 * KIB;
 
 /**
  * The protocol level that a node announces on every link. Only peers that run the previous release read the number.
- * Such a peer waits for the announcement before it sends:
- * - the `standing` message, which reports the sender's software version and its operator's requests
+ * Until such a peer has received this node's level, the peer withholds two things from this node:
+ * - the `standing` message, which reports the peer's software version and its operator's requests
  * - the blocks of a table whose parameters have changed
  */
 export const WIRE_LEVEL = 2;

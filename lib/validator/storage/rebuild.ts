@@ -119,8 +119,9 @@ async function idsAnew(reader: Reader, key: string): Promise<Put | undefined> {
   const networkId = networkIdOf(signedGenesis.genesis);
   const [next] = await reader.entries("ids", onwards(first + 1), 1);
   let from = await heightOfPosition(reader, first, tip.header.height);
-  // Find the end of the record. A record normally ends where the next record begins. In the pruned part of the chain,
-  // only blocks that change the validator set remain. A record there ends with the last ID of its own block.
+  // Find `until`, the log position at which the ID record under `key` ends. Normally, that is where the next ID record
+  // begins. In the pruned part of the chain, however, only blocks that change the validator set remain. If the record
+  // under `key` belongs to such a block (`alone`), the record therefore ends with that block's last ID.
   const alone = from < (await readKept(reader)).height ? await lastBlockIn(reader, below(from + 1)) : undefined;
   const until = alone?.header.logSize ?? (next === undefined ? tip.header.logSize : numberOf(next.key));
   const filled: Filled[] = [];

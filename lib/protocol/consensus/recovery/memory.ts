@@ -163,9 +163,9 @@ function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Hei
   note(context, { type: "amnesia", heard: heights.size, needed: q });
   if (!raising) return;
   const voteFloor = Math.max(context.state.voteFloor, ...heights.values()) + FORGOTTEN_HEIGHTS;
-  // Set the new floor now, before the runtime has stored it. If the validator set changes during the write, the
-  // recovery must start over, because the floor is safe only for the set that reported the heights. `isAwaitingFloor`
-  // reads the floor from the state to decide that.
+  // The floor is safe only for the validator set that reported the heights, so the recovery must start over if the set
+  // changes while the runtime stores the floor. On a set change, `isAwaitingFloor` detects the unfinished recovery by
+  // reading `voteFloor` from the state. Therefore set the new floor now, without waiting for the write.
   editState(context).voteFloor = voteFloor;
   emit(context, { type: "raiseFloor", voteFloor });
 }

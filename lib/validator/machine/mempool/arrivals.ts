@@ -76,9 +76,10 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
       return;
     }
     const id = txIdOf(node.table.networkId, tx);
-    // `claimed` is the predecessor that the peer names. If the peer may not submit (`submitters`), use "none" instead.
-    // Never replace "unknown", because that value keeps a possibly unverified transaction out of the mempool. A peer
-    // sends "unknown" when it only relays a transaction from a proposed block.
+    // `claimed` is the predecessor that the peer names. "none" means that no predecessor is pending. "unknown" means
+    // that the peer cannot name a predecessor, for example because it only relays the transaction from a proposed
+    // block. If the peer may not submit (`submitters`), treat its claim as "none". Never replace "unknown", though,
+    // because that value keeps a possibly unverified transaction out of the mempool.
     const claimed = message.after?.[i] ?? "unknown";
     const predecessor = isAllowed || claimed === "unknown" ? claimed : "none";
     const isWanted = node.mempool.wants.byId.has(id);
@@ -196,8 +197,9 @@ export function onDelivered(
   // `isTooOld` is true if the lookup may have missed a final transaction. The lookup covers only the deduplication
   // window. The window may have moved too far since the peer sent the message, or this node may lack part of it.
   const isTooOld = isStale(node, pendingAt) || !hasWindow(node);
-  // A peer that the `submitters` rule excludes can deliver only validator set changes. The loop below checks again that
-  // each change is new. During the lookup, the same change may have entered the mempool under another ID.
+  // If the `submitters` rule excludes the peer (`isAllowed` is false), the peer may deliver only validator set changes
+  // that are new to the mempool. The loop below repeats that check, because the same change may have entered the
+  // mempool under another transaction ID during the lookup.
   const isAllowed = mayDeliver(node, node.peers.get(from));
   for (let i = 0; i < txs.length; i++) {
     const tx = txs[i] as Transaction;
@@ -320,9 +322,9 @@ export function onAnnounce(context: Context, from: PeerId, ids: readonly TxId[])
   const { node, out } = context;
   if (!mayDeliver(node, node.peers.get(from)) || !hasWindow(node)) return;
   const announced = new Set(ids);
-  // Request an announced transaction if one of this peer's buffered transactions is waiting for it. Do so even if the
-  // mempool has a copy from another peer, because only this peer's copy ends the wait. The node may have requested the
-  // transaction before, but that request or its response may have been lost.
+  // This node may have buffered a transaction B from this peer, because the peer has not yet delivered B's predecessor
+  // A. If the peer now announces A, request A even if the mempool has A from another peer, because B waits until this
+  // peer delivers A. Repeat any earlier request for A, because that request or its response may have been lost.
   for (const id of announced) noteGap(node.pool, node.mempool.early, from, id);
   requestGaps(context, from);
   // Request a buffered transaction again if the peer no longer announces its predecessor. That predecessor may be final

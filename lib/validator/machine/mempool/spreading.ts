@@ -281,10 +281,10 @@ function* batchesOf(bodies: Iterable<Body>): Generator<readonly Body[]> {
 }
 
 /**
- * P19: sends the greeting, an empty `hello`. The greeting is the first message on every link, and a node greets again
- * when it has lost its mempool (S16). On a greeting from this node, the peer forgets:
- * - which transactions the peer has sent to this node
- * - the order in which this node has delivered transactions
+ * P19: sends the greeting, an empty `hello`. The greeting is the first message on every link, and this node greets
+ * again when it has lost its mempool (S16). The greeting makes the peer discard two records ({@link onGreeting}):
+ * - the record of what the peer has sent to this node, so that the peer can send those transactions again
+ * - the record of the order in which this node delivered transactions to the peer, because that order may now change
  */
 export const greet = (context: Context, to: PeerId): void => sendTo(context, [to], { type: "hello", sealed: null });
 

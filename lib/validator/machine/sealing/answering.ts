@@ -30,9 +30,11 @@ import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 
 /**
- * An answer is a transaction with this validator's key shares for one block. If the answer is still not final this many
- * heights after it was signed, the validator resends it. Further resends back off exponentially: an answer to block 100
- * that is resent at height 105 is resent again at 110, 120, 140, and so on.
+ * How many heights the validator waits after signing an answer before it resends the answer, if the answer is not
+ * final. An answer is a transaction with this validator's key shares for one block.
+ *
+ * For example, an answer to block 100 that is signed at height 101 is first resent at 101 + 4 = 105. Each further
+ * resend doubles the distance from block 100, so the next resends are at heights 110, 120 and 140.
  */
 const RESEND_HEIGHTS = 4;
 

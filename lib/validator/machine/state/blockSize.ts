@@ -68,8 +68,9 @@ export interface SlowBlock {
    */
   readonly leaders: readonly Seat[];
   /**
-   * The block size limit, in transactions, that this slow block suggests. For example, if the block held 2,000
-   * transactions, and its size added twice the allowed time (`ROUND_SHARE` of `roundMs`), the value is 1,000.
+   * The block size limit, in transactions, that this slow block suggests. For example, suppose that a block may take
+   * 400 ms longer to finalize than a small block (`ROUND_SHARE` of `roundMs`). If this block held 2,000 transactions
+   * and took 800 ms longer, only half of them fit into the allowed time, so the value is 1,000.
    */
   readonly fitting: number;
 }

@@ -32,12 +32,12 @@ export interface Requests {
    */
   isPromising: boolean;
   /**
-   * Limits how far a revival can skip ahead, so that a faulty validator cannot use up a height's rounds. The limit
-   * rises each time the operator requests a revival (requests/reviving.ts).
+   * Limits the round number at which a revival may restart the table, so that a faulty validator cannot use up a
+   * height's rounds. The limit rises each time the operator requests a revival (requests/reviving.ts).
    *
-   * Rounds are grouped into eras (era.ts). The value limits two things:
-   * - the number of eras that a revival skips
-   * - the position of the revival's round within its era
+   * Rounds are grouped into eras (era.ts), and the same number serves as a limit in two units:
+   * - in eras, it limits how many eras a revival skips
+   * - in rounds, it limits how far the revival's round is from the start of its era
    */
   reach: number;
   /** The wall-clock time at which each request ends, by {@link requestIdOf}. */

@@ -184,8 +184,9 @@ function onMissingUnserved(context: Context, { awaited }: Job): void {
   // honest. The only validator of a table is exempt, because it has no other validator to ask.
   const isOnlyValidator = core.seat !== null && table.validators.length === 1;
   const isLost = isOnlyValidator ? hasWaited : isLacked && validators.length > table.f;
-  // Reporting the loss needs less evidence than pruning does. For example, one connected validator is enough for an
-  // observer, which may never be connected to more than f.
+  // Reporting the loss needs less evidence than pruning does. For example, an observer reports lacking blocks
+  // (`isLacked`) even if it is connected to only one validator. Requiring more than f validators (the number of faults
+  // that the table tolerates) could prevent the report forever, because an observer might never have that many links.
   const hasEnoughLinks = core.seat === null && validators.length > 0;
   const isReported = isLost || (isLacked && hasEnoughLinks) || validators.filter(hasPrunedAll).length > table.f;
   if (isReported && !backfill.isReportedPruned) {

@@ -81,9 +81,10 @@ export function writeFinal(
     "P34: a known ancestor",
   );
   node.finalized.writing = writing;
-  // If `steps` is set, the node is skipping ahead to this block, its anchor. The stored history now starts here. The
-  // node cannot detect duplicate transactions until it has synced a whole deduplication window (`hasWindow`). The node
-  // accepts only an anchor that is at least one window old, so the later blocks contain enough IDs.
+  // If `steps` is set, the node is skipping ahead to this block, its anchor, so the stored history now starts here.
+  // Because the node lacks the earlier transaction IDs, it cannot detect duplicates until it has synced a whole
+  // deduplication window (`hasWindow`). The later blocks contain enough IDs to fill that window, because the node
+  // accepts only an anchor that is at least one window old.
   if (writing.steps !== undefined)
     node.kept = { height: last.header.height, logIndex: last.header.logSize - last.header.txCount };
   push(context, writing, certificate, { type: "final", tip: tipOf(last.header, last.blockId), certificate }, beside);

@@ -123,8 +123,10 @@ function eagerFrom({ sync, core, table, pool, retention, kept, execution }: Node
   // history is that short if the node has only just joined, or if the chain was still short when the node was last
   // online.
   if (logSize - kept.logIndex <= 2 * window) return logSize + window;
-  // A node that prunes may skip if it is far enough behind. It keeps only about `retention.entries` log entries, so
-  // ordinary sync would prune all of its present history anyway.
+  // A node that prunes keeps only about the newest `retention.entries` log entries. If it is at least that many entries
+  // behind, ordinary sync would add so many entries that the node would prune all of its present history anyway. The
+  // node may then skip the blocks before the anchor. Subtract `window`, because an anchor is at least one window behind
+  // the peer's tip.
   return retention.entries === null ? null : logSize + Math.max(window, retention.entries - window);
 }
 

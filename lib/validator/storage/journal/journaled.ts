@@ -349,8 +349,9 @@ function missingFrom(
   records: readonly JournalRecord[],
 ): { readonly changes: readonly Change[]; readonly forgot: boolean } {
   const changes = records.filter(({ number }) => number > mark.applied).flatMap((record) => record.changes);
-  // If the validator has since run without its journal, replay only the submitted transactions. The journal's votes are
-  // obsolete: a validator without its journal resumes voting only above the heights of its earlier votes (P17).
+  // If the validator ran without its journal after `mark` was stored, replay only the submitted transactions. The
+  // journal's votes are then obsolete, because a validator without its journal resumes voting only above the heights of
+  // its earlier votes (P17).
   if (!isUntouched(told, mark)) return { changes: changes.filter(isSubmission), forgot: told.forgot };
   // A gap in the record numbers means that a record was lost. A number that occurs twice is harmless: version 1.0.0 of
   // this software could leave an empty record behind and then reuse its number.

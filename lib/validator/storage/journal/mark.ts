@@ -74,7 +74,8 @@ export function markAfter(mark: JournalMark, changes: readonly Change[]): Journa
 
 /**
  * Returns `changes` plus two more: one stores `mark`, and the other sets or clears the database flag `forgot`. The flag
- * is set if `mark.ahead` or `mark.forgot` is true. It warns a validator without the journal that votes may be missing.
+ * is set if `mark.ahead` or `mark.forgot` is true, because the database may then lack some votes. A validator that
+ * opens the database without the journal relies on the flag to learn this.
  */
 export const marked = (changes: readonly Change[], mark: JournalMark): readonly Change[] => [
   ...changes.filter((change) => !isForgot(change)),
