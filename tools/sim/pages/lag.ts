@@ -70,9 +70,18 @@ export function followLag(world: World, host: Host, lag: Lag, event: TraceEvent)
   if (!lag.isReached && (isRead || event.type === "peerUp"))
     Object.assign(lag, { isReached: true, disturbedMs: nowMs });
   const hasWaited = isRead && event.at - (event.recvAt ?? event.at) > GLANCE_MS;
-  if (oracle.chain.size - tip >= LAG_MIN || hasWaited) lag.disturbedMs = nowMs;
+  // A faulty validator may send the certificate of a block that no correct node has finalized yet.
+  const finalHeight = Math.max(oracle.chain.size, isRead ? certifiedBy(event) : 0);
+  if (finalHeight - tip >= LAG_MIN || hasWaited) lag.disturbedMs = nowMs;
   const sender = isRead && event.kind === "status" && event.verified && world.hosts[indexOfPeer(event.peer as PeerId)];
   if (sender && isCorrect(sender)) lag.proved = Math.max(lag.proved, (event.height ?? 0) - 1);
+}
+
+/** The height that a message proves to be final, or 0. */
+function certifiedBy({ kind, of, height, verified }: EventOf<"message">): number {
+  if (!verified || height === null) return 0;
+  if (kind === "status") return height - 1;
+  return kind === "certificate" && of === "finality" ? height : 0;
 }
 
 /** The founders of a table start within a few seconds, and none can tell that it is the last. */

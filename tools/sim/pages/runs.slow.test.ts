@@ -15,6 +15,7 @@ test.each([
   ["a change of the set", "changes", 1],
   ["a newcomer whose only link breaks every second", "changes", 374_678_586],
   ["a restarted validator that loses its only link for six seconds", "swarm", 374_679_171],
+  ["an observer that learns of its lag from a faulty validator", "envelope", 592],
   ["a liar's false reason", "twins", 24],
   ["a revival that begins a new era", "revival", 3],
 ] as const)("no page makes a false claim in a run with %s", (_, kind, seed) => {
