@@ -7,6 +7,7 @@
  */
 import { type Host, isCorrect, type World } from "@/extras/simulator/world/world";
 import type { Height } from "@/lib/protocol/chain/ids";
+import { follows } from "./access";
 import { capacityOf } from "./admission";
 import { owedBelowAnchor } from "./answers";
 import { ANSWER_HEIGHTS } from "./envelopes";
@@ -59,7 +60,9 @@ function portionsOf(world: World, host: Host): number {
 /** L4, for submissions that have just been made. */
 export function finalityDemand(world: World): Demand {
   const { oracle, hosts } = world;
-  const unanswered = (): number => hosts.reduce((sum, host) => sum + (isCorrect(host) ? unansweredOf(host) : 0), 0);
+  // A node that may not read (P42) gets no blocks, so its full mempool never makes room for the waiting submissions.
+  const unanswered = (): number =>
+    hosts.reduce((sum, host) => sum + (isCorrect(host) && follows(world, host) ? unansweredOf(host) : 0), 0);
   const isStoring = (): boolean =>
     hosts.some((host) => isCorrect(host) && host.writes.some(({ purpose }) => purpose.type === "submitted"));
   const isAttacked = hosts.some(({ role }) => role === "faultyObserver");
