@@ -259,7 +259,8 @@ export function dutiesOf(node: NodeState): Duties {
     isReplaced,
     accused: [...node.accused.keys()].flatMap((key) => seatOf(table, key) ?? []),
     // A former validator that is shut out has no vote to give, and may never see the handover.
-    handover: isReplaced && !canVoteUnseated(node, signingKey) ? undefined : handoverObstacle(node, leaver),
+    handover:
+      isReplaced && !canVoteUnseated(node.table.params, signingKey) ? undefined : handoverObstacle(node, leaver),
     waits: [...whyNotPruning({ node, features: FEATURES }), ...(core.seat === null ? [] : seatWaits(node, leaver))],
   };
 }

@@ -6,7 +6,9 @@
  * are gone, the handover cannot be signed, and the portal gets no more states. The portal can then be frozen as soon as
  * a deposit is overdue.
  */
+import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
+import type { Params } from "@/lib/protocol/chain/params";
 import { votingSeats } from "@/lib/validator/machine/requests/absence";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
@@ -24,10 +26,24 @@ export function handoverObstacle(node: NodeState, leaver: Seat | null): string |
   if (execution.settledFrom < table.from)
     return "the bridge's committee has yet to sign its handover to the present validators";
   const key = leaver === null ? undefined : table.validators[leaver]?.signingKey;
-  if (key === undefined || canVoteUnseated(node, key)) return undefined;
+  if (key === undefined || canVoteUnseated(table.params, key)) return undefined;
   const list = table.params.submitters === undefined ? "readers" : "submitters";
   return votingSeats(node).filter((seat) => seat !== leaver).length < table.q
     ? `the bridge's handover needs the vote of the validator that leaves, so an amendment must first add its key to the ${list}`
+    : undefined;
+}
+
+/**
+ * Returns the reason why this validator must not approve an amendment yet, or undefined. An amendment must wait if it
+ * would lock out a former validator whose vote the unfinished handover may still need.
+ */
+export function lockoutObstacle({ table, sets, execution }: NodeState, amended: Params): string | undefined {
+  if (table.params.evm?.l1 === undefined) return undefined;
+  const members = sets.filter(({ from }) => from >= (execution?.settledFrom ?? 0)).flatMap(({ seats }) => seats);
+  const locksOut = (key: PublicKey): boolean =>
+    seatOf(table, key) === null && canVoteUnseated(table.params, key) && !canVoteUnseated(amended, key);
+  return members.some(({ signingKey }) => locksOut(signingKey))
+    ? "the amendment would lock out a former validator, whose vote the bridge's handover may still need"
     : undefined;
 }
 
@@ -36,5 +52,5 @@ export function handoverObstacle(node: NodeState, leaver: Seat | null): string |
  * must be allowed to read the chain and to submit transactions (P19, P42). If the table lists `submitters`, the key
  * must be on that list, which grants both rights. If the table lists only `readers`, the key must be on that list.
  */
-export const canVoteUnseated = ({ table: { params } }: NodeState, key: PublicKey): boolean =>
+export const canVoteUnseated = (params: Params, key: PublicKey): boolean =>
   (params.submitters ?? params.readers)?.includes(key) ?? true;

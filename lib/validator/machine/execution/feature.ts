@@ -9,7 +9,7 @@ import { createExecution, SKIPPING_BLOCKS } from "@/lib/validator/machine/state/
 import { hasWindow, isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import { LAG_MAX } from "@/lib/validator/machine/state/seatingState";
 import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
-import { handoverObstacle } from "./bridgeHandover";
+import { handoverObstacle, lockoutObstacle } from "./bridgeHandover";
 
 /**
  * How long the node waits before it counts as caught up, if too few validators have reported their height. The wait
@@ -88,6 +88,7 @@ export const EXECUTION: Feature = {
     const reason = handoverObstacle(node, leaver);
     return reason === undefined ? undefined : { reason, stopsApproval: true };
   },
+  obstacleToAmendment: lockoutObstacle,
 };
 
 /**

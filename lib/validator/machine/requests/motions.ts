@@ -129,8 +129,15 @@ export function obstacleOf(context: Pick<Context, "node" | "features">, motion: 
   return (
     validateMotion(node, motion) ??
     (leaver === null ? undefined : approvalObstacle(context, leaver)) ??
+    amendmentObstacle(context, motion) ??
     (staying < needed ? `got ${staying} voting validators that stay, want a quorum of ${needed}` : undefined)
   );
+}
+
+function amendmentObstacle({ node, features }: Pick<Context, "node" | "features">, motion: Motion): string | undefined {
+  const amended = motion.type === "amend" ? amendedParams(node.table.params, node.table.n, motion.amendment) : null;
+  if (!amended?.ok) return undefined;
+  return features.map(({ obstacleToAmendment }) => obstacleToAmendment?.(node, amended.value)).find(Boolean);
 }
 
 /**

@@ -7,6 +7,7 @@ import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
+import type { Amendment, KeyList } from "@/lib/protocol/chain/amendment";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { withSet } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -221,3 +222,28 @@ test.each<[string, Partial<Params>, string | undefined]>([
   expect(handoverObstacle(node, 3)?.split(" ").at(-1)).toBe(list);
   expect(handoverObstacle(node, 2)).toBeUndefined();
 });
+
+const listing = (list: KeyList, key: PublicKey, isListed = true) => ({ values: [], keys: [{ list, key, isListed }] });
+const FORMER = validatorOf(20);
+
+test.each<[string, Partial<Params>, Amendment, boolean]>([
+  ["starts a list of readers without it", {}, listing("readers", EVE.signingKey), true],
+  ["starts a list of submitters without it", { readers: [FORMER.signingKey] }, listing("submitters", LEAVER), true],
+  ["removes it from the readers", { readers: [FORMER.signingKey] }, listing("readers", FORMER.signingKey, false), true],
+  ["starts a list of readers with it", {}, listing("readers", FORMER.signingKey), false],
+  ["lists another key while it is locked out already", { readers: [] }, listing("readers", EVE.signingKey), false],
+])(
+  "B2: until the handover, a former validator is not locked out by an amendment that %s",
+  (_, lists, amendment, waits) => {
+    const { node, approvals } = askedFor(3, undefined, { ...SETTLING, ...lists });
+    for (const { signingKey } of node.table.validators) node.seating.voters.add(signingKey);
+    const { validators: seats } = node.table;
+    node.sets.splice(0, 1, { from: 1, seats: [...seats, FORMER] }, { from: 5, seats });
+    const obstacleAt = (settledFrom?: number) => {
+      approvals(settled(settledFrom));
+      return obstacleOf({ node, features: FEATURES }, { type: "amend", amendment });
+    };
+    const untilHandover = waits ? expect.stringContaining("would lock out") : undefined;
+    expect([obstacleAt(), obstacleAt(1), obstacleAt(5)]).toEqual([untilHandover, untilHandover, undefined]);
+  },
+);

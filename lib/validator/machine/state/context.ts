@@ -6,6 +6,7 @@ import type { PeerId } from "@/lib/base/peer";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
+import type { Params } from "@/lib/protocol/chain/params";
 import type { Input, Instant } from "@/lib/protocol/consensus/input";
 import { followsBySync } from "@/lib/protocol/consensus/speed/silent";
 import type { WireMessage } from "@/lib/protocol/wire/message";
@@ -53,6 +54,8 @@ export interface Feature {
    * change removes or replaces, or null if the change adds a seat.
    */
   readonly obstacleTo?: (node: NodeState, leaver: Seat | null) => Obstacle | undefined;
+  /** Returns the feature's reason, if any, to delay an amendment. `amended` has the parameters after the amendment. */
+  readonly obstacleToAmendment?: (node: NodeState, amended: Params) => string | undefined;
 }
 
 export type StoredBlock = Pick<FinalBlock, "blockId" | "header" | "txIds" | "body">;
