@@ -36,12 +36,12 @@ export function proofDemand(world: World, observer: Host): Demand {
 }
 
 /**
- * Whether the correct peers that had a block have pruned it or left. That excuses only an observer that keeps its history from
- * block 1. Any other observer must let its history begin after the gap.
+ * Whether the correct peers that had a block have pruned it or left. That excuses only an observer that may not skip history,
+ * or that keeps it from block 1 and lacks that block. Any other observer must let its history begin after the gap.
  */
 function isLost(world: World, observer: Host, height: Height): boolean {
   const { entries, maySkip } = retentionOf(world, observer);
-  if (entries !== null || observer.disk.kept.height > 1 || (maySkip && observer.disk.blocks[0])) return false;
+  if (entries !== null || (maySkip && (observer.disk.kept.height > 1 || observer.disk.blocks[0]))) return false;
   const remaining = world.hosts.filter((host) => isCorrect(host) && !host.gone);
   const hasPruned = ({ disk }: Host): boolean => height < disk.kept.height;
   return remaining.some(hasPruned) && remaining.every((host) => hasPruned(host) || !host.disk.blocks[height - 1]);
