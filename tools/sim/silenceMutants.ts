@@ -74,7 +74,11 @@ export const SILENCE_MUTANTS: readonly Mutant[] = [
   {
     name: "round that makes a silent mark excused",
     edits: [
-      edit("lib/protocol/consensus/rounds", "    // In this order:", "    markSilent(context);\n    // In this order:"),
+      edit(
+        "lib/protocol/consensus/rounds",
+        "    if (isLeaderless(context.table,",
+        "    markSilent(context);\n    if (isLeaderless(context.table,",
+      ),
     ],
   },
 ];
