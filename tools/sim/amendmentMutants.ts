@@ -75,7 +75,7 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
   ),
   bug(
     "readers: an observer that is turned away still serves its peers",
-    inMachine("state/readers", "turnedAwayMs >= core.tip.timestampMs ? [] : undefined", "undefined"),
+    inMachine("state/readers", "isTurnedAway(node) ? [] : undefined", "undefined"),
   ),
   bug("readers: any proven key may read", inMachine("state/readers", "listed === provenKey", "provenKey !== null")),
   bug(

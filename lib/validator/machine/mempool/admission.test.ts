@@ -170,6 +170,19 @@ describe("P19: while the mempool is full", () => {
     give(TIMER);
     expect([told("large")?.slice(count - 1), told("X")]).toEqual([["ok", "pool-full"], ["pool-full"]]);
   });
+
+  test("a node that may not read refuses waiting submissions after 15 seconds, because no block can make room", () => {
+    const { node, give, submit, told } = open();
+    submit(ADA, "abcdefg");
+    node.wait(15_000);
+    give(TIMER);
+    expect(told("a")).toBeUndefined();
+    node.node.turnedAwayMs = node.node.core.tip.timestampMs;
+    give(TIMER);
+    node.wait(15_000);
+    give(TIMER);
+    expect(told("a")?.slice(-2)).toEqual(["ok", "pool-full"]);
+  });
 });
 
 test("P19: when a write fails on a full disk, its transactions and all queued submissions are refused with storage-full", () => {

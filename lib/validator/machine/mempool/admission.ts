@@ -19,6 +19,7 @@ import type { Entry, Request, RequestId, SubmitResponse } from "@/lib/validator/
 import type { Context } from "@/lib/validator/machine/state/context";
 import type { LookUpPurpose, NodeInput, Storing, Submitted } from "@/lib/validator/machine/state/effect";
 import { delayNextWrite } from "@/lib/validator/machine/state/pacing";
+import { isTurnedAway } from "@/lib/validator/machine/state/readers";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { withUnstored } from "@/lib/validator/machine/state/unstored";
 import type { TxPlace } from "@/lib/validator/records/blocks";
@@ -302,7 +303,9 @@ function isNextTooLarge(node: NodeState): boolean {
 function watchFullLane(context: Context): void {
   const { node, now } = context;
   const { admission } = node;
-  admission.fullSinceMs = isNextTooLarge(node) ? (admission.fullSinceMs ?? now.monotonicMs) : null;
+  // P42: a node that may not read gets no blocks, so its mempool never gets room again.
+  const isFull = isNextTooLarge(node) || (isTurnedAway(node) && roomFor(node) <= 0);
+  admission.fullSinceMs = isFull ? (admission.fullSinceMs ?? now.monotonicMs) : null;
   if (admission.fullSinceMs === null) return;
   const dueMs = admission.fullSinceMs + FULL_WAIT_MS;
   if (now.monotonicMs < dueMs) return wakeAt(context, dueMs);

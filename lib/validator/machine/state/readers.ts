@@ -27,8 +27,11 @@ export function onTurnedAway(node: NodeState, nowMs: number, atMs?: number): voi
  * has probably added `readers` in a block that this node cannot get, and the list may exclude this node's peers too.
  * The refusal expires when the node gets a block that is newer than the refusal.
  */
-const readersOf = ({ table, core, turnedAwayMs = -1 }: NodeState): readonly PublicKey[] | undefined =>
-  table.params.readers ?? (turnedAwayMs >= core.tip.timestampMs ? [] : undefined);
+const readersOf = (node: NodeState): readonly PublicKey[] | undefined =>
+  node.table.params.readers ?? (isTurnedAway(node) ? [] : undefined);
+
+/** True if a validator has refused to let this node read, and the node has received no newer block since. */
+export const isTurnedAway = ({ core, turnedAwayMs = -1 }: NodeState): boolean => turnedAwayMs >= core.tip.timestampMs;
 
 export function mayRead(node: NodeState, peer: Neighbour | undefined): boolean {
   const { submitters = [] } = node.table.params;
