@@ -12,6 +12,9 @@ import type { Params } from "@/lib/protocol/chain/params";
 import { votingSeats } from "@/lib/validator/machine/requests/absence";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
+const NOT_CAUGHT_UP =
+  "the Ethereum chain's executor has not caught up, so it is unknown whether the bridge has followed the last change of the seats";
+
 /**
  * Returns the reason why this validator must not approve a validator set change yet, or undefined if the bridge allows
  * the change. After each change, the bridge's old committee must sign a handover to the new committee. A change must
@@ -21,8 +24,7 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 export function handoverObstacle(node: NodeState, leaver: Seat | null): string | undefined {
   const { table, execution } = node;
   if (table.params.evm?.l1 === undefined) return undefined;
-  if (execution?.settledFrom === undefined)
-    return "the Ethereum chain's executor has not caught up, so it is unknown whether the bridge has followed the last change of the seats";
+  if (execution?.settledFrom === undefined) return NOT_CAUGHT_UP;
   if (execution.settledFrom < table.from)
     return "the bridge's committee has yet to sign its handover to the present validators";
   const key = leaver === null ? undefined : table.validators[leaver]?.signingKey;
@@ -39,12 +41,16 @@ export function handoverObstacle(node: NodeState, leaver: Seat | null): string |
  */
 export function lockoutObstacle({ table, sets, execution }: NodeState, amended: Params): string | undefined {
   if (table.params.evm?.l1 === undefined) return undefined;
-  const members = sets.filter(({ from }) => from >= (execution?.settledFrom ?? 0)).flatMap(({ seats }) => seats);
+  const settledFrom = execution?.settledFrom;
+  // Seats change only after the previous handover, so only the last set with other members can still have to vote.
+  const former = sets.findLast(({ seats }) => seats.some(({ signingKey }) => seatOf(table, signingKey) === null));
+  if (former === undefined || former.from < (settledFrom ?? 0)) return undefined;
   const locksOut = (key: PublicKey): boolean =>
     seatOf(table, key) === null && canVoteUnseated(table.params, key) && !canVoteUnseated(amended, key);
-  return members.some(({ signingKey }) => locksOut(signingKey))
-    ? "the amendment would lock out a former validator, whose vote the bridge's handover may still need"
-    : undefined;
+  if (!former.seats.some(({ signingKey }) => locksOut(signingKey))) return undefined;
+  return settledFrom === undefined
+    ? NOT_CAUGHT_UP
+    : "the amendment would lock out a former validator, whose vote the bridge's handover may still need";
 }
 
 /**

@@ -243,7 +243,9 @@ test.each<[string, Partial<Params>, Amendment, boolean]>([
       approvals(settled(settledFrom));
       return obstacleOf({ node, features: FEATURES }, { type: "amend", amendment });
     };
-    const untilHandover = waits ? expect.stringContaining("would lock out") : undefined;
-    expect([obstacleAt(), obstacleAt(1), obstacleAt(5)]).toEqual([untilHandover, untilHandover, undefined]);
+    const reasons = ["has not caught up", "would lock out"].map((it) =>
+      waits ? expect.stringContaining(it) : undefined,
+    );
+    expect([obstacleAt(), obstacleAt(1), obstacleAt(5)]).toEqual([...reasons, undefined]);
   },
 );
